@@ -445,7 +445,7 @@ class TemplatesTest(unittest.TestCase):
             )
 
     def test_userDataIsValidShellAndCallsSetupWithKnownOptions(self) -> None:
-        known = re.findall(r'(?:flag|text)\(\s*"(--[a-z0-9-]+)"', (ROOT / "src/main/java/io/etcdaws/commands/SetupArguments.java").read_text())
+        known = re.findall(r'(?:flag|text)\(\s*"(--[a-z0-9-]+)"', (ROOT / "src/main/java/io/etcdaws/node/setup/commands/SetupArguments.java").read_text())
         checked = set()
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):

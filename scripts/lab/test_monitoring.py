@@ -32,7 +32,7 @@ def metrics_in(expression: str) -> set[str]:
 
 
 def metrics_of_etcd_aws() -> set[str]:
-    source = (SOURCE / "management/Metrics.java").read_text()
+    source = (SOURCE / "health/server/Metrics.java").read_text()
     counters = re.findall(r'counter\(\s*"(\w+)"', source)
     gauges = re.findall(r'gauge\(\s*"(\w+)"', source)
     return {f"etcd_aws_{name}" for name in [*gauges, *(f"{counter}_total" for counter in counters)]}

@@ -13,10 +13,14 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.etcdaws.rules.membership.Decider;
-import io.etcdaws.rules.membership.ImpureSamples;
+import io.etcdaws.membership.rules.Decider;
+import io.etcdaws.membership.rules.ImpureSamples;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,34 +36,29 @@ class ArchitectureTest {
     private static final JavaClasses PROGRAM = new ClassFileImporter()
             .importUrl(Decider.class.getProtectionDomain().getCodeSource().getLocation());
 
-    private static final String[] PURE = {"io.etcdaws.model..", "io.etcdaws.rules.."};
+    private static final String[] PURE = {"io.etcdaws.model..", "io.etcdaws..rules.."};
 
     private static final ArchRule RULES_ARE_PURE =
             classes().that().resideInAnyPackage(PURE).should(new Purity());
 
-    /** Every package but the sandbox's may use these. */
-    private static final List<String> FOR_ALL = List.of("model", "rules", "files", "os", "protobuf");
+    /** Every part but the sandbox may use these. */
+    private static final List<String> FOR_ALL = List.of("model", "platform", "logging");
 
-    /** The other packages that a package may use, with their subpackages. */
+    /** The packages of other parts that each part may use, with their subpackages. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
-            entry("reconcile", List.of("aws", "etcd", "peersfile", "datadir")),
-            entry("maintenance", List.of("etcd")),
-            entry("snapshot", List.of("aws", "etcd")),
-            entry("changes", List.of("etcd", "snapshot")),
-            entry(
-                    "restore",
-                    List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes", "maintenance")),
-            entry(
-                    "jobs",
-                    List.of("aws", "etcd", "peersfile", "reconcile", "config", "maintenance", "snapshot", "changes")),
-            entry("undo", List.of("etcd", "reconcile", "snapshot", "changes")),
-            entry("management", List.of("etcd", "reconcile", "view")),
-            entry("sandbox", List.of("os", "view")),
-            entry("config", List.of("aws", "etcd", "peersfile", "datadir", "reconcile")),
-            entry("logging", List.of("config")));
+            entry("model", List.of()),
+            entry("platform", List.of()),
+            entry("logging", List.of()),
+            entry("membership", List.of()),
+            entry("maintenance", List.of("membership")),
+            entry("backup", List.of("membership")),
+            entry("health", List.of("membership", "maintenance.rules", "backup")),
+            entry("node", List.of("membership.rules", "backup.store")),
+            entry("sandbox", List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page")),
+            entry("startup", List.of("membership", "maintenance", "backup", "health", "node", "sandbox")),
+            entry("cli", List.of("startup")));
 
-    /** These put the parts together, and may use all that does not use them. */
-    private static final List<String> ON_TOP = List.of("assembly", "cli", "node", "commands", "startup");
+    private static final int MOST_FILES_IN_A_FOLDER = 35;
 
     @Test
     void packagesHaveNoCycles() {
@@ -72,15 +71,25 @@ class ArchitectureTest {
         assertEquals(List.of(), all.filter(it -> !isAllowed(it)).toList());
     }
 
+    @Test
+    void noFolderIsTooFullToScan() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+            Map<Path, Long> counts = files.filter(it -> it.toString().endsWith(".java"))
+                    .collect(Collectors.groupingBy(it -> it.resolveSibling(""), Collectors.counting()));
+            counts.values().removeIf(count -> count <= MOST_FILES_IN_A_FOLDER);
+            assertEquals(Map.of(), counts);
+        }
+    }
+
     private static boolean isAllowed(Dependency dependency) {
         String user = partOf(dependency.getOriginClass());
         JavaClass target = dependency.getTargetClass().getBaseComponentType();
         String used = partOf(target);
         return !target.getName().startsWith(ROOT)
-                || ON_TOP.contains(user)
                 || user.equals(used)
                 || (FOR_ALL.contains(used) && !user.equals("sandbox"))
-                || MAY_USE.getOrDefault(user, List.of()).contains(used);
+                || Objects.requireNonNull(MAY_USE.get(user), user).stream()
+                        .anyMatch(it -> (target.getName() + ".").startsWith(ROOT + it + "."));
     }
 
     private static String partOf(JavaClass type) {
@@ -94,7 +103,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(PURE)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.etcdaws.model..", "io.etcdaws.rules..", "java..", "org.jspecify.annotations")
+                .resideInAnyPackage("io.etcdaws.model..", "io.etcdaws..rules..", "java..", "org.jspecify.annotations")
                 .check(PROGRAM);
     }
 
@@ -148,7 +157,7 @@ class ArchitectureTest {
     void onlyTheSettingsReadConfiguration() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.etcdaws.config")
+                .resideOutsideOfPackage("io.etcdaws.platform.config")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.typesafe.config..")

@@ -1,6 +1,6 @@
 package io.etcdaws;
 
-import io.etcdaws.reconcile.MonotonicClock;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
 

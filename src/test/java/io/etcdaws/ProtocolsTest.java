@@ -24,11 +24,11 @@ class ProtocolsTest {
     private static final Path SOURCES = Path.of("src/main/java");
 
     /** The one group of messages that has a table of its own. */
-    private static final String OUTCOMES = "io.etcdaws.reconcile.ActionEnded";
+    private static final String OUTCOMES = "io.etcdaws.membership.round.ActionEnded";
 
     @Test
     void theEnactorHandlesTheOutcomeOfEveryAction() throws IOException, ClassNotFoundException {
-        String source = Files.readString(SOURCES.resolve("io/etcdaws/reconcile/Enactor.java"));
+        String source = Files.readString(SOURCES.resolve("io/etcdaws/membership/round/Enactor.java"));
         Stream<String> handled = HANDLER.matcher(source).results().map(handler -> handler.group(1));
 
         assertEquals(messagesOf(Class.forName(OUTCOMES)), handled.collect(Collectors.toSet()));

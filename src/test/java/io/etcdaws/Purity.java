@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.etcdaws.model.Address;
+import io.etcdaws.model.etcd.Address;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,7 +73,7 @@ final class Purity extends ArchCondition<JavaClass> {
     private static boolean isPure(JavaAccess<?> access) {
         JavaClass owner = access.getTargetOwner();
         String member = signature(access.getTarget());
-        if (owner.isArray() || owner.getPackageName().matches("io\\.etcdaws\\.(model|rules\\..*)")) {
+        if (owner.isArray() || owner.getPackageName().matches("io\\.etcdaws\\.(model|\\w+\\.rules)(\\..*)?")) {
             // A member that cannot be resolved is inherited from the JDK.
             return access.getTarget()
                             .resolveMember()

@@ -1,19 +1,18 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.etcd.MaintenanceClient;
-import io.etcdaws.etcd.MembershipLock;
-import io.etcdaws.model.Address;
-import io.etcdaws.model.Endpoint;
-import io.etcdaws.model.Member;
+import io.etcdaws.maintenance.rules.MaintenanceStep;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Action;
+import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
-import io.etcdaws.os.Threads;
-import io.etcdaws.rules.maintenance.MaintenanceStep;
-import io.etcdaws.rules.maintenance.MaintenanceStep.Action;
-import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
-import io.etcdaws.rules.maintenance.MaintenanceStep.Wait;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Takes the steps of a {@link io.etcdaws.rules.maintenance.Defragmentation}. */
+/** Takes the steps of a {@link io.etcdaws.maintenance.rules.Defragmentation}. */
 public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint> endpoints, OwnDisk disk) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);

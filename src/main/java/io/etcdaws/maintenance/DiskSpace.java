@@ -1,15 +1,15 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.maintenance.rules.DiskRoom;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Endpoint;
-import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.rules.maintenance.DiskRoom;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

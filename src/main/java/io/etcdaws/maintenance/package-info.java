@@ -1,4 +1,4 @@
-/** Compares and defragments the members, and watches their disks. */
+/** Defragments and restarts the members, watches their disks, and moves a slow leader. */
 @NullMarked
 package io.etcdaws.maintenance;
 

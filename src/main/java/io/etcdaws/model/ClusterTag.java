@@ -1,5 +1,7 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,12 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -1,5 +1,9 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.util.Optional;
 
 /**

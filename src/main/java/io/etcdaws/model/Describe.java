@@ -1,5 +1,14 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

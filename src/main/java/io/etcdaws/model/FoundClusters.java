@@ -1,5 +1,6 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.etcd.ClusterId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

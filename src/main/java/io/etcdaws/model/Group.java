@@ -1,5 +1,11 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.Notice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

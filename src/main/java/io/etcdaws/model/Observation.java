@@ -2,6 +2,17 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.Continuity.TagRefusal;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.InstanceId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -1,5 +1,9 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.PeerUrl;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,5 +1,10 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
 import java.util.Optional;
 
 /** Finds this node in a member list. */

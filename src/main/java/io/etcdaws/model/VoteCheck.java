@@ -1,5 +1,7 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;

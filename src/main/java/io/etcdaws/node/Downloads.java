@@ -1,10 +1,10 @@
 package io.etcdaws.node;
 
-import io.etcdaws.aws.AwsClients;
-import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.model.Passwords;
-import io.etcdaws.os.ScratchDirectory;
-import io.etcdaws.snapshot.S3Store;
+import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

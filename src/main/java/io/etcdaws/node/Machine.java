@@ -1,8 +1,8 @@
 package io.etcdaws.node;
 
-import io.etcdaws.files.AtomicFile;
-import io.etcdaws.files.FileErrors;
-import io.etcdaws.files.Links;
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.Links;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

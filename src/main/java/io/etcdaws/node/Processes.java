@@ -1,6 +1,6 @@
 package io.etcdaws.node;
 
-import io.etcdaws.os.ChildProcess;
+import io.etcdaws.platform.os.ChildProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

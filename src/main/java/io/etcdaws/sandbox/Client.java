@@ -1,5 +1,6 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.sandbox.machine.Background;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

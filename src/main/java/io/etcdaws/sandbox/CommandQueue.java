@@ -1,8 +1,10 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.sandbox.SandboxException.require;
+import static io.etcdaws.sandbox.machine.SandboxException.require;
 
 import io.etcdaws.sandbox.TypedCommand.Verb;
+import io.etcdaws.sandbox.machine.Background;
+import io.etcdaws.sandbox.machine.SandboxException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.os.ChildProcess;
+import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

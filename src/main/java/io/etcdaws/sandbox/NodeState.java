@@ -1,9 +1,9 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.Watcher.EtcdStatus;
 import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.view.Problem;
-import io.etcdaws.view.RecordingView;
+import io.etcdaws.health.page.Problem;
+import io.etcdaws.health.page.RecordingView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,9 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.sandbox.SandboxException.require;
+import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.os.ShellWords;
+import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.sandbox.machine.SandboxException;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.view.Event.Topic;
-import io.etcdaws.view.Journal;
+import io.etcdaws.health.page.Event.Topic;
+import io.etcdaws.health.page.Journal;
 import java.time.Instant;
 import java.util.List;
 

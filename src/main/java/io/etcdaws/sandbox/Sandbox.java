@@ -1,14 +1,22 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.sandbox.SandboxException.require;
+import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.os.AtExit;
+import io.etcdaws.health.page.Event.Topic;
+import io.etcdaws.health.page.Journal;
+import io.etcdaws.health.page.View;
+import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.Refusal;
-import io.etcdaws.view.Event.Topic;
-import io.etcdaws.view.Journal;
-import io.etcdaws.view.View;
+import io.etcdaws.sandbox.machine.EtcdBinary;
+import io.etcdaws.sandbox.machine.LoopbackNetwork;
+import io.etcdaws.sandbox.machine.Machines;
+import io.etcdaws.sandbox.machine.SandboxException;
+import io.etcdaws.sandbox.machine.SandboxMachine;
+import io.etcdaws.sandbox.machine.SandboxNetwork;
+import io.etcdaws.sandbox.machine.SocketOwners;
+import io.etcdaws.sandbox.machine.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;

@@ -1,9 +1,10 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.health.page.Event.Topic;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.aws.CloudInstance;
-import io.etcdaws.view.Event.Topic;
+import io.etcdaws.sandbox.machine.SandboxMachine;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

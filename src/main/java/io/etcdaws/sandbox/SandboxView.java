@@ -1,14 +1,15 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
-import io.etcdaws.view.Card;
-import io.etcdaws.view.Card.Move;
-import io.etcdaws.view.Event;
-import io.etcdaws.view.Headline;
-import io.etcdaws.view.Problem;
-import io.etcdaws.view.RecordingView;
-import io.etcdaws.view.Severity;
-import io.etcdaws.view.View;
+import io.etcdaws.health.page.Card;
+import io.etcdaws.health.page.Card.Move;
+import io.etcdaws.health.page.Event;
+import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.Problem;
+import io.etcdaws.health.page.RecordingView;
+import io.etcdaws.health.page.Severity;
+import io.etcdaws.health.page.View;
+import io.etcdaws.sandbox.machine.SandboxMachine;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

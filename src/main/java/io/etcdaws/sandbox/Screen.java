@@ -1,8 +1,8 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.sandbox.SandboxException.require;
+import static io.etcdaws.sandbox.machine.SandboxException.require;
 
 import java.time.Duration;
 import java.util.Objects;

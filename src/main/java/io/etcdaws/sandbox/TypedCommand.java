@@ -1,7 +1,8 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.sandbox.SandboxException.require;
+import static io.etcdaws.sandbox.machine.SandboxException.require;
 
+import io.etcdaws.sandbox.machine.SandboxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,17 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.sandbox.SandboxException.require;
+import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
+import io.etcdaws.health.page.Event.Topic;
 import io.etcdaws.sandbox.TypedCommand.Verb;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.Refusal;
-import io.etcdaws.view.Event.Topic;
+import io.etcdaws.sandbox.machine.Machines;
+import io.etcdaws.sandbox.machine.SandboxException;
+import io.etcdaws.sandbox.machine.SandboxMachine;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
+import io.etcdaws.sandbox.machine.SandboxNetwork;
+import io.etcdaws.sandbox.machine.SocketOwners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

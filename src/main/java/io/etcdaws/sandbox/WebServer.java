@@ -1,13 +1,14 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.view.Responses.text;
+import static io.etcdaws.health.page.Responses.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.view.Responses;
-import io.etcdaws.view.View;
+import io.etcdaws.health.page.Responses;
+import io.etcdaws.health.page.View;
+import io.etcdaws.sandbox.machine.SandboxMachine;
 import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;

@@ -6,8 +6,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
-import io.etcdaws.files.AtomicFile;
-import io.etcdaws.os.ChildProcess;
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileChannel;

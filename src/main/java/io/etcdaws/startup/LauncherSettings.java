@@ -1,10 +1,10 @@
 package io.etcdaws.startup;
 
-import io.etcdaws.cli.Terminal;
-import io.etcdaws.config.ConfigurationException;
-import io.etcdaws.config.EnvironmentFile;
-import io.etcdaws.config.EnvironmentFile.Assignment;
-import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Terminal;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
+import io.etcdaws.platform.config.EnvironmentFile.Assignment;
 import java.nio.file.Path;
 
 /**

@@ -1,10 +1,10 @@
 package io.etcdaws.startup;
 
-import io.etcdaws.cli.CommandRunner;
-import io.etcdaws.cli.ProcessExit;
-import io.etcdaws.cli.Terminal;
-import io.etcdaws.commands.Commands;
-import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.CommandRunner;
+import io.etcdaws.platform.cli.ProcessExit;
+import io.etcdaws.platform.cli.Terminal;
+import io.etcdaws.startup.wiring.Commands;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.etcdaws.startup;
 
-import io.etcdaws.cli.ProcessExit;
-import io.etcdaws.node.DirectHttp;
 import io.etcdaws.node.certificates.X509;
-import io.etcdaws.os.AtExit;
-import io.etcdaws.os.ChildProcess;
-import io.etcdaws.os.ScratchDirectory;
-import io.etcdaws.os.Threads;
-import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.ProcessExit;
+import io.etcdaws.platform.http.DirectHttp;
+import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

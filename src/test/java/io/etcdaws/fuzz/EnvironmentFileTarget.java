@@ -3,9 +3,9 @@ package io.etcdaws.fuzz;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.config.ConfigurationException;
-import io.etcdaws.config.EnvironmentFile;
-import io.etcdaws.config.EnvironmentFile.Assignment;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
+import io.etcdaws.platform.config.EnvironmentFile.Assignment;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.etcdaws.fuzz;
 
 import com.code_intelligence.jazzer.Jazzer;
-import io.etcdaws.changes.ChangeFileTarget;
-import io.etcdaws.datadir.WriteAheadLogTarget;
-import io.etcdaws.etcd.PemTarget;
+import io.etcdaws.backup.changes.ChangeFileTarget;
+import io.etcdaws.platform.datadir.WriteAheadLogTarget;
+import io.etcdaws.platform.etcd.credentials.PemTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

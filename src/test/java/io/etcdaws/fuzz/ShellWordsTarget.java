@@ -3,7 +3,7 @@ package io.etcdaws.fuzz;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.Shell;
-import io.etcdaws.os.ShellWords;
+import io.etcdaws.platform.os.ShellWords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,8 +3,8 @@ package io.etcdaws.fuzz;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.config.Durations;
-import io.etcdaws.config.TypedTime;
+import io.etcdaws.platform.config.Durations;
+import io.etcdaws.platform.config.TypedTime;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.List;

@@ -13,4 +13,4 @@ import org.junit.jupiter.api.Tag;
 @Tag("capability")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@interface Capability {}
+public @interface Capability {}

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A certificate authority, and one certificate for all servers and clients of a group. */
-record Certificates(Path directory) {
-    static Certificates create(Path directory, LabGroup group) {
+public record Certificates(Path directory) {
+    public static Certificates create(Path directory, LabGroup group) {
         return create(directory, group, "/CN=node");
     }
 
     /** With authentication, etcd's JSON gateway refuses a subject that has a common name. */
-    static Certificates create(Path directory, LabGroup group, String subject) {
+    public static Certificates create(Path directory, LabGroup group, String subject) {
         Processes.run("""
                 cd %s
                 echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=serverAuth,clientAuth \
@@ -26,7 +26,7 @@ record Certificates(Path directory) {
     }
 
     /** Configures mutual TLS for a node's etcd and etcd-aws. */
-    void protect(LabNode node) {
+    public void protect(LabNode node) {
         Path authority = directory.resolve("ca.pem");
         Path certificate = directory.resolve("node.pem");
         Path key = directory.resolve("node.key");

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The harness's client for etcd's JSON gateway and the management endpoint. It also reaches isolated nodes. */
-final class EtcdGateway {
+public final class EtcdGateway {
     private static final Gson GSON = new Gson();
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -28,7 +28,7 @@ final class EtcdGateway {
     private EtcdGateway() {}
 
     /** Calls a node's etcd. The result is empty if the call fails or times out. */
-    static CompletableFuture<Optional<JsonObject>> ask(
+    public static CompletableFuture<Optional<JsonObject>> ask(
             LabNode node, String path, Map<String, String> body, Duration limit) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.labUrl() + "/v3/" + path))
                 .timeout(limit)
@@ -45,7 +45,7 @@ final class EtcdGateway {
                 : Optional.empty();
     }
 
-    static CompletableFuture<Optional<JsonObject>> status(LabNode node, Duration limit) {
+    public static CompletableFuture<Optional<JsonObject>> status(LabNode node, Duration limit) {
         return ask(node, "maintenance/status", Map.of(), limit);
     }
 
@@ -55,19 +55,19 @@ final class EtcdGateway {
     }
 
     /** A member or cluster id in hexadecimal, as etcdctl and etcd-aws write it. */
-    static String id(JsonObject json, String key) {
+    public static String id(JsonObject json, String key) {
         return Long.toHexString(Long.parseUnsignedLong(json.get(key).getAsString()));
     }
 
     /** Writes a key through a node. Returns whether etcd acknowledged the write. */
-    static boolean put(LabNode node, String key, byte[] value, Duration limit) {
+    public static boolean put(LabNode node, String key, byte[] value, Duration limit) {
         Map<String, String> body =
                 Map.of("key", encode(key), "value", Base64.getEncoder().encodeToString(value));
         return ask(node, "kv/put", body, limit).join().isPresent();
     }
 
     /** The value of one of etcd's metrics that has no labels. */
-    static double metric(LabNode node, String name) {
+    public static double metric(LabNode node, String name) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(node.labUrl() + "/metrics")).build();
         return HTTP.sendAsync(request, BodyHandlers.ofLines())
@@ -80,7 +80,7 @@ final class EtcdGateway {
     }
 
     /** Gets a page of a node's management endpoint. */
-    static Optional<HttpResponse<String>> management(LabNode node, String path) {
+    public static Optional<HttpResponse<String>> management(LabNode node, String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.address() + ":2378" + path))
                 .timeout(Duration.ofSeconds(5))
                 .build();
@@ -90,12 +90,12 @@ final class EtcdGateway {
     }
 
     /** The last round that a node has finished; empty if there is none, or if the node does not answer. */
-    static Optional<JsonObject> lastRound(LabNode node) {
+    public static Optional<JsonObject> lastRound(LabNode node) {
         return management(node, "/status").flatMap(EtcdGateway::read).map(status -> status.getAsJsonObject("round"));
     }
 
     /** The gateway requires keys and values in Base64. */
-    static String encode(String text) {
+    public static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 

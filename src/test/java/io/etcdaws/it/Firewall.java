@@ -14,9 +14,9 @@ import java.util.Set;
  * rules match packets by the group id of the sending process, and replies by the mark on their connection. AWS, the
  * metadata service and this harness have group id 0 and stay reachable.
  */
-final class Firewall {
+public final class Firewall {
     /** The blocked direction. */
-    enum Cut {
+    public enum Cut {
         /** Nobody reaches the node; it reaches the others, and their answers reach it. */
         INBOUND,
         /** The node reaches nobody; the others reach it, and its answers reach them. */
@@ -71,7 +71,7 @@ final class Firewall {
     }
 
     /** Isolates a node, replacing any earlier isolation. */
-    static synchronized void cut(LabNode node, Cut cut) {
+    public static synchronized void cut(LabNode node, Cut cut) {
         heal(node);
         long id = groupId(node);
         assertTrue(MARKED.contains(id), () -> node.id() + " is not behind the firewall");
@@ -91,7 +91,7 @@ final class Firewall {
         rules.forEach(rule -> iptables("filter", "-A " + CHAIN + " " + rule + " -j DROP"));
     }
 
-    static synchronized void heal(LabNode node) {
+    public static synchronized void heal(LabNode node) {
         Optional.ofNullable(CUTS.remove(node))
                 .ifPresent(rules -> rules.forEach(rule -> iptables("filter", "-D " + CHAIN + " " + rule + " -j DROP")));
     }

@@ -13,51 +13,51 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A client that makes every kind of change, and fails if etcd refuses it. */
-record KeyClient(LabNode node) {
+public record KeyClient(LabNode node) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    JsonObject call(String path, String json) {
+    public JsonObject call(String path, String json) {
         HttpResponse<String> answer = send(path, json);
         assertEquals(200, answer.statusCode(), answer.body());
         return JsonParser.parseString(answer.body()).getAsJsonObject();
     }
 
-    HttpResponse<String> send(String path, String json) {
+    public HttpResponse<String> send(String path, String json) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.labUrl() + "/v3/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(json))
                 .build();
         return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
     }
 
-    static String put(String key, String value, long lease) {
+    public static String put(String key, String value, long lease) {
         return "{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%d\"}"
                 .formatted(EtcdGateway.encode(key), EtcdGateway.encode(value), lease);
     }
 
-    static String range(String from, String to) {
+    public static String range(String from, String to) {
         return "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(EtcdGateway.encode(from), EtcdGateway.encode(to));
     }
 
     /** Returns the revision. */
-    long write(String key, String value) {
+    public long write(String key, String value) {
         return revisionIn(call("kv/put", put(key, value, 0)));
     }
 
-    long grant(long seconds) {
+    public long grant(long seconds) {
         return call("lease/grant", "{\"TTL\":" + seconds + "}").get("ID").getAsLong();
     }
 
-    JsonObject all() {
+    public JsonObject all() {
         return call("kv/range", range("\0", "\0"));
     }
 
-    static long revisionIn(JsonObject answer) {
+    public static long revisionIn(JsonObject answer) {
         return answer.getAsJsonObject("header").get("revision").getAsLong();
     }
 
     /** Each key with its value, the revision of its last change, its version and its lease. */
-    static Map<String, String> keysIn(JsonObject answer) {
+    public static Map<String, String> keysIn(JsonObject answer) {
         Map<String, String> keys = new TreeMap<>();
         for (JsonElement found : EtcdGateway.array(answer, "kvs")) {
             JsonObject key = found.getAsJsonObject();
@@ -72,7 +72,7 @@ record KeyClient(LabNode node) {
         return keys;
     }
 
-    static String describe(String value, long revision, long version, long lease) {
+    public static String describe(String value, long revision, long version, long lease) {
         return value + " at " + revision + ", version " + version + ", lease " + lease;
     }
 }

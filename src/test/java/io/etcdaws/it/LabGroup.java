@@ -22,10 +22,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assertions;
 
 /** An auto scaling group with its nodes. Every group has its own emulated AWS and a /24 of loopback addresses. */
-final class LabGroup {
+public final class LabGroup {
     private static final AtomicInteger NUMBERS = new AtomicInteger(1);
 
-    static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
+    public static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
 
     private final Cloud cloud;
     private final EmulatedAws aws;
@@ -36,7 +36,7 @@ final class LabGroup {
     private final List<LabNode> nodes = new CopyOnWriteArrayList<>();
 
     /** A group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
-    LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
+    public LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
         this.cloud = new Cloud("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
         this.aws = new EmulatedAws(SYSTEM, cloud);
@@ -55,7 +55,7 @@ final class LabGroup {
     }
 
     /** A machine in the group's network that AWS does not list. */
-    LabNode outsider(String name) {
+    public LabNode outsider(String name) {
         String address = node(0).address().replaceFirst("\\d+$", "250");
         return nodeOf(new CloudInstance(250, address, "us-east-1a", "InService", "running", Instant.now()), name);
     }
@@ -67,40 +67,40 @@ final class LabGroup {
                 .with("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
     }
 
-    LabNode launch() {
+    public LabNode launch() {
         return addNode(cloud.add());
     }
 
-    LabNode launchAt(String address) {
+    public LabNode launchAt(String address) {
         return addNode(cloud.addAt(address));
     }
 
-    Cloud cloud() {
+    public Cloud cloud() {
         return cloud;
     }
 
-    String name() {
+    public String name() {
         return cloud.group();
     }
 
-    EmulatedAws aws() {
+    public EmulatedAws aws() {
         return aws;
     }
 
-    List<LabNode> nodes() {
+    public List<LabNode> nodes() {
         return nodes;
     }
 
-    LabNode node(int index) {
+    public LabNode node(int index) {
         return nodes.get(index);
     }
 
     /** The peers file of a node as all nodes of a new cluster write it. */
-    static String newClusterFile(LabNode self, List<LabNode> members) {
+    public static String newClusterFile(LabNode self, List<LabNode> members) {
         return peersFile("new", self, members);
     }
 
-    static String existingClusterFile(LabNode self, List<LabNode> members) {
+    public static String existingClusterFile(LabNode self, List<LabNode> members) {
         return peersFile("existing", self, members);
     }
 
@@ -109,7 +109,7 @@ final class LabGroup {
                 + initialCluster(members) + "\"\n";
     }
 
-    static String initialCluster(List<LabNode> members) {
+    public static String initialCluster(List<LabNode> members) {
         return members.stream()
                 .map(node -> node.id() + "=" + node.peerUrl())
                 .sorted()
@@ -117,7 +117,7 @@ final class LabGroup {
     }
 
     /** Starts all nodes' etcd as a healthy cluster without the program, from the files that it would have written. */
-    LabGroup serving() {
+    public LabGroup serving() {
         nodes.forEach(node -> node.writePeersFile(newClusterFile(node, nodes)));
         nodes.forEach(LabNode::startEtcd);
         awaitHealthy(nodes);
@@ -125,7 +125,7 @@ final class LabGroup {
     }
 
     /** Waits until each of these is a healthy member. */
-    static void awaitHealthy(List<LabNode> members) {
+    public static void awaitHealthy(List<LabNode> members) {
         for (LabNode node : members) {
             Awaitility.await(node.id() + " to be healthy")
                     .pollInterval(Duration.ofMillis(200))
@@ -134,7 +134,7 @@ final class LabGroup {
     }
 
     /** The member list as a node has it: peer URL to {@code name}, {@code unstarted} or {@code learner}. */
-    static Map<String, String> members(LabNode node) {
+    public static Map<String, String> members(LabNode node) {
         Map<String, String> members = new LinkedHashMap<>();
         for (String line : node.etcdctl("member", "list").succeeded().lines().toList()) {
             String[] fields = line.split(", ", -1);
@@ -145,14 +145,14 @@ final class LabGroup {
     }
 
     /** The cluster id that a node reports, in the format of the logs and the group's tag. */
-    static String clusterId(LabNode node) {
+    public static String clusterId(LabNode node) {
         JsonObject status =
                 EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();
         return EtcdGateway.id(status.getAsJsonObject("header"), "cluster_id");
     }
 
     /** Waits until these nodes are healthy, and each lists exactly these nodes as started members. */
-    static void awaitMembers(List<LabNode> expected) {
+    public static void awaitMembers(List<LabNode> expected) {
         awaitHealthy(expected);
         Map<String, String> wanted = new LinkedHashMap<>();
         expected.forEach(node -> wanted.put(node.peerUrl(), node.id()));

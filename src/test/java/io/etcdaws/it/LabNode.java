@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.NodeServices;
 import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.machine.NodeServices;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** One instance of the group: its own loopback address, peers file, data directory, and etcd. */
-final class LabNode {
+public final class LabNode {
     /** etcd-aws itself times out after 5 minutes. This limit leaves a margin for a busy machine. */
-    static final Duration LIMIT = Duration.ofMinutes(6);
+    public static final Duration LIMIT = Duration.ofMinutes(6);
 
     private final Cloud cloud;
     private final String id;
@@ -60,11 +60,11 @@ final class LabNode {
         Processes.supervise(machine);
     }
 
-    String id() {
+    public String id() {
         return id;
     }
 
-    String address() {
+    public String address() {
         return address;
     }
 
@@ -72,60 +72,60 @@ final class LabNode {
         return clientScheme + "://" + address + ":" + clientPort;
     }
 
-    String peerUrl() {
+    public String peerUrl() {
         return peerScheme + "://" + address + ":" + peerPort;
     }
 
     /** A client URL for the harness alone, which needs no certificate. */
-    String labUrl() {
+    public String labUrl() {
         return "http://" + address + ":2377";
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
-    Path peersFile() {
+    public Path peersFile() {
         return directory.resolve("etcd-peers");
     }
 
-    Path dataDirectory() {
+    public Path dataDirectory() {
         return directory.resolve("data");
     }
 
     /** Sets a variable for the runs that follow. */
-    LabNode with(String variable, String value) {
+    public LabNode with(String variable, String value) {
         variables.put(variable, value);
         return this;
     }
 
-    LabNode without(String variable) {
+    public LabNode without(String variable) {
         variables.remove(variable);
         return this;
     }
 
-    String variable(String name) {
+    public String variable(String name) {
         return Objects.requireNonNull(variables.get(name));
     }
 
-    LabNode withEtcdFlag(String flag) {
+    public LabNode withEtcdFlag(String flag) {
         etcdFlags.add(flag);
         return this;
     }
 
     /** Configures the data directory, so that etcd-aws can recognize it as empty. */
-    LabNode knowingItsData() {
+    public LabNode knowingItsData() {
         return with("ETCD_AWS_ETCD_DATA_DIR", dataDirectory().toString());
     }
 
     /** Gives these arguments to etcd-aws when it runs as a service. */
-    LabNode withArguments(String... arguments) {
+    public LabNode withArguments(String... arguments) {
         serviceArguments = List.of(arguments);
         return this;
     }
 
     /** Installs a released commit of etcd-aws, with its own launcher, for the runs that follow. */
-    LabNode withRelease(String commit) {
+    public LabNode withRelease(String commit) {
         Path checkout = Path.of(Tools.required("RELEASED_" + commit.toUpperCase(Locale.ROOT)));
         program = List.of(
                 "env",
@@ -138,31 +138,31 @@ final class LabNode {
     }
 
     /** Installs the jar under test for the runs that follow. */
-    void upgrade() {
+    public void upgrade() {
         program = Tools.runJar();
     }
 
     /** A member that somebody has set up by hand. Its unit sets the member's name after it has read the peers file. */
-    void setUpByHand(String name, String peerUrl) {
+    public void setUpByHand(String name, String peerUrl) {
         etcdPrefix = List.of("env", "ETCD_NAME=" + name);
         etcdFlags.add("--initial-advertise-peer-urls=" + peerUrl);
     }
 
     /** Makes the machine's programs resolve host names from this file instead of {@code /etc/hosts}. */
-    void resolvingBy(Path hosts) {
+    public void resolvingBy(Path hosts) {
         namespace = List.of(
                 "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts.toString());
     }
 
     /** Runs the services with their own group id, so that {@link Firewall} can match their packets. Requires root. */
-    LabNode behindFirewall() {
+    public LabNode behindFirewall() {
         Firewall.mark(this);
         asGroup = List.of("setpriv", "--regid", Long.toString(Firewall.groupId(this)), "--clear-groups", "--");
         return this;
     }
 
     /** Where etcd listens. etcd-aws is not told. */
-    LabNode listening(String clientScheme, int clientPort, String peerScheme, int peerPort) {
+    public LabNode listening(String clientScheme, int clientPort, String peerScheme, int peerPort) {
         this.clientScheme = clientScheme;
         this.clientPort = clientPort;
         this.peerScheme = peerScheme;
@@ -179,12 +179,12 @@ final class LabNode {
         variables.put("ETCD_CURLOPTS", curlOptions);
     }
 
-    Running start(String... arguments) {
+    public Running start(String... arguments) {
         return start(program, arguments);
     }
 
     /** Starts the jar, and answers its question with the first line that is written to this named pipe. */
-    Running startAnswering(Path pipe, String... arguments) {
+    public Running startAnswering(Path pipe, String... arguments) {
         Processes.run("mkfifo " + pipe);
         return start(concat(List.of("sh", "-c", "exec \"$@\" <>\"$0\"", pipe.toString()), program), arguments);
     }
@@ -195,7 +195,7 @@ final class LabNode {
     }
 
     /** Runs the jar and waits until it exits. */
-    Result run(String... arguments) {
+    public Result run(String... arguments) {
         return start(arguments).await(LIMIT);
     }
 
@@ -205,28 +205,28 @@ final class LabNode {
     }
 
     /** Runs one-shot mode, which must succeed. Returns the peers file without the initial cluster token. */
-    String onceSucceeds(String... arguments) {
+    public String onceSucceeds(String... arguments) {
         run(Stream.concat(Stream.of("--once"), Stream.of(arguments)).toArray(String[]::new))
                 .succeeded();
         return peers().replaceFirst("ETCD_INITIAL_CLUSTER_TOKEN=.*\n", "");
     }
 
-    String peers() {
+    public String peers() {
         return assertDoesNotThrow(() -> Files.readString(peersFile()));
     }
 
     /** Puts a peers file in place that the program has not written. */
-    void writePeersFile(String file) {
+    public void writePeersFile(String file) {
         assertDoesNotThrow(() -> Files.writeString(peersFile(), file));
     }
 
     /** Starts this node's etcd from the peers file, as its unit does after the start decision. */
-    void startEtcd() {
+    public void startEtcd() {
         machine.startEtcdUnchecked();
     }
 
     /** Runs one-shot mode and then starts etcd, as its unit does. Returns the peers file like {@link #onceSucceeds}. */
-    String decideAndStartEtcd(String... arguments) {
+    public String decideAndStartEtcd(String... arguments) {
         String file = onceSucceeds(arguments);
         startEtcd();
         return file;
@@ -258,11 +258,11 @@ final class LabNode {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    NodeServices machine() {
+    public NodeServices machine() {
         return machine;
     }
 
-    Result etcdctl(String... arguments) {
+    public Result etcdctl(String... arguments) {
         List<String> etcdctl =
                 List.of(Etcd.CURRENT.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl());
         List<String> command = concat(etcdctl, List.of(arguments));
@@ -271,33 +271,33 @@ final class LabNode {
     }
 
     /** Changes the members by hand. For some seconds after members have started, etcd refuses that. */
-    void changeMembers(String... arguments) {
+    public void changeMembers(String... arguments) {
         Awaitility.await("etcdctl " + List.of(arguments))
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> etcdctl(arguments).exitCode() == 0);
     }
 
     /** Kills etcd to simulate a lost machine. Its port then refuses connections. */
-    void killEtcd() {
+    public void killEtcd() {
         machine.etcd().kill();
     }
 
-    void wipeData() {
+    public void wipeData() {
         Processes.run("rm -rf " + dataDirectory());
     }
 
     /** The number of member directories that etcd-aws has set aside. */
-    long dataSetAside() {
+    public long dataSetAside() {
         return dataDirectory().toFile().list((parent, name) -> name.startsWith("member.old-")).length;
     }
 
     /** Terminates the instance and stops its processes. */
-    void terminate() {
+    public void terminate() {
         close();
         cloud.remove(id);
     }
 
-    void close() {
+    public void close() {
         machine.powerOff();
         Firewall.heal(this);
     }

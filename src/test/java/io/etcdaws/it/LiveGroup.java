@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.it.ProgramLogs.Audit;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
-import io.etcdaws.peersfile.WitnessFile;
+import io.etcdaws.membership.peersfile.WitnessFile;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 
 /** A group whose nodes run periodic mode, under continuous writes and monitoring. */
-final class LiveGroup {
+public final class LiveGroup {
     /** Settings for machine-readable logs and shorter waits than in production. */
     private static final Map<String, String> SETTINGS = Map.of(
             "ETCD_AWS_LOG_LEVEL", "debug",
@@ -42,7 +42,7 @@ final class LiveGroup {
     private Predicate<Change> mayBeUnaudited = change -> false;
 
     /** The machines are still switched off. {@code setUp} configures each node before it is switched on. */
-    LiveGroup(LabGroup group, Consumer<LabNode> setUp) {
+    public LiveGroup(LabGroup group, Consumer<LabNode> setUp) {
         this.group = group;
         this.setUp = setUp;
         group.nodes().forEach(this::prepare);
@@ -60,13 +60,13 @@ final class LiveGroup {
     }
 
     /** Switches all nodes of the group on, and waits until they are its members. */
-    LiveGroup formed() {
+    public LiveGroup formed() {
         group.nodes().forEach(this::switchOn);
         awaitConverged();
         return this;
     }
 
-    void switchOn(LabNode node) {
+    public void switchOn(LabNode node) {
         recorder.remark("on: " + node.id());
         running.add(node);
         node.machine().boot();
@@ -74,17 +74,17 @@ final class LiveGroup {
     }
 
     /** Launches and boots a new instance. */
-    LabNode join() {
+    public LabNode join() {
         return join(group.launch());
     }
 
-    LabNode join(LabNode node) {
+    public LabNode join(LabNode node) {
         switchOn(prepare(node));
         return node;
     }
 
     /** Terminates the instance without a notice. */
-    void terminate(LabNode node) {
+    public void terminate(LabNode node) {
         recorder.remark("gone: " + node.id());
         running.remove(node);
         mayLeave(node.id());
@@ -94,24 +94,24 @@ final class LiveGroup {
     }
 
     /** Enables the group's launch and termination hooks. */
-    void enableHooks() {
+    public void enableHooks() {
         group.cloud().setHooks(true);
     }
 
     /** Terminates an instance through its lifecycle hook. */
-    void retire(LabNode node) {
+    public void retire(LabNode node) {
         recorder.remark("retired: " + node.id());
         mayLeave(node.id());
         group.cloud().retire(node.id());
     }
 
     /** The lifecycle state of a node's instance; empty if the group does not hold it. */
-    String lifecycle(LabNode node) {
+    public String lifecycle(LabNode node) {
         return group.cloud().find(node.id()).orElseThrow().lifecycle();
     }
 
     /** Whether a retired node has completed its lifecycle hook. */
-    boolean isReleased(LabNode node) {
+    public boolean isReleased(LabNode node) {
         return lifecycle(node).equals("Terminating:Proceed");
     }
 
@@ -119,7 +119,7 @@ final class LiveGroup {
      * Waits until the node's member is removed and the removal is logged. A node may remove itself, so switching it off
      * as soon as the list changes could lose the audit line.
      */
-    void awaitLeft(LabNode node) {
+    public void awaitLeft(LabNode node) {
         Awaitility.await(node.id() + " to leave")
                 .until(() -> recorder.members().stream()
                                 .noneMatch(member -> member.name().equals(node.id()))
@@ -127,49 +127,49 @@ final class LiveGroup {
     }
 
     /** Terminates an instance and boots another one in its place. */
-    void replace(LabNode node) {
+    public void replace(LabNode node) {
         terminate(node);
         join();
     }
 
     /** Allows this member to leave although it is healthy, because its instance is terminating or lost its disk. */
-    void mayLeave(String member) {
+    public void mayLeave(String member) {
         mayLeave.add(member);
     }
 
     /** Reverts {@link #mayLeave}. */
-    void mustStay(String member) {
+    public void mustStay(String member) {
         mayLeave.remove(member);
     }
 
     /**
      * Allows changes without an audit line: manual ones, or those of a process that was killed before it logged them.
      */
-    void mayBeUnaudited(Predicate<Change> changes) {
+    public void mayBeUnaudited(Predicate<Change> changes) {
         mayBeUnaudited = changes;
     }
 
     /** Stops the writes and the monitoring, for a test that loses the quorum or goes back in time. */
-    void withoutInvariants() {
+    public void withoutInvariants() {
         writes.stop();
         polls.stop();
     }
 
-    LabGroup group() {
+    public LabGroup group() {
         return group;
     }
 
-    EmulatedAws aws() {
+    public EmulatedAws aws() {
         return group.aws();
     }
 
     /** The nodes that are switched on. */
-    List<LabNode> running() {
+    public List<LabNode> running() {
         return List.copyOf(running);
     }
 
     /** Until then, a node takes the others for new members, which cannot outvote it. */
-    void awaitWitnesses(LabNode node) {
+    public void awaitWitnesses(LabNode node) {
         Awaitility.await("a comparison with all members")
                 .until(() -> new WitnessFile(node.peersFile())
                         .read()
@@ -177,16 +177,16 @@ final class LiveGroup {
                         .isPresent());
     }
 
-    Recorder recorder() {
+    public Recorder recorder() {
         return recorder;
     }
 
-    Writer writer() {
+    public Writer writer() {
         return writer;
     }
 
     /** The node whose etcd leads. */
-    LabNode leader() {
+    public LabNode leader() {
         return Awaitility.await("a leader")
                 .until(() -> running.stream().filter(LiveGroup::leads).toList(), leaders -> !leaders.isEmpty())
                 .get(0);
@@ -201,17 +201,17 @@ final class LiveGroup {
                 .isPresent();
     }
 
-    LabNode follower() {
+    public LabNode follower() {
         LabNode leader = leader();
         return running.stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
     /** Waits until the healthy voters are exactly the nodes that are switched on. */
-    void awaitConverged() {
+    public void awaitConverged() {
         Awaitility.await("the members to be the group").untilAsserted(() -> assertEquals("", difference()));
     }
 
-    boolean isConverged() {
+    public boolean isConverged() {
         return difference().isEmpty();
     }
 
@@ -229,7 +229,7 @@ final class LiveGroup {
     }
 
     /** Checks the invariants after every test: the members match the group, and no write was lost. */
-    void verify() {
+    public void verify() {
         awaitConverged();
         writes.stop();
         assertEquals(Set.of(), writer.lost(), "acknowledged writes that cannot be read");
@@ -248,7 +248,7 @@ final class LiveGroup {
     }
 
     /** The violated invariants and the forbidden log lines. */
-    List<String> violations() {
+    public List<String> violations() {
         List<String> violations = new ArrayList<>(recorder.violations(mayLeave::contains));
         for (LabNode node : group.nodes()) {
             ProgramLogs.messages(node)

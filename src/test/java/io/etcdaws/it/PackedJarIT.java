@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import io.etcdaws.it.Processes.Running;
-import io.etcdaws.sandbox.ProcessTree;
+import io.etcdaws.sandbox.machine.ProcessTree;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.os.ChildProcess;
-import io.etcdaws.sandbox.NodeServices;
-import io.etcdaws.sandbox.ProcessTree;
+import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.sandbox.machine.NodeServices;
+import io.etcdaws.sandbox.machine.ProcessTree;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** Runs programs. */
-final class Processes {
+public final class Processes {
     private static final List<NodeServices> SUPERVISED = new CopyOnWriteArrayList<>();
     private static final Repeater SUPERVISOR =
             Repeater.start(Duration.ofMillis(100), () -> SUPERVISED.forEach(NodeServices::supervise));
@@ -39,9 +39,9 @@ final class Processes {
         SUPERVISED.add(services);
     }
 
-    record Result(int exitCode, String stdout, String stderr, Duration took) {
+    public record Result(int exitCode, String stdout, String stderr, Duration took) {
         /** Asserts success and returns the standard output. */
-        String succeeded() {
+        public String succeeded() {
             assertEquals(0, exitCode, this::toString);
             return stdout;
         }
@@ -54,9 +54,9 @@ final class Processes {
     }
 
     /** A program that runs, with its output in files. */
-    record Running(Process process, Path stdout, Path stderr, long startedNanos) {
+    public record Running(Process process, Path stdout, Path stderr, long startedNanos) {
         /** Waits until the program exits. At the limit, kills it and fails. */
-        Result await(Duration limit) {
+        public Result await(Duration limit) {
             boolean exited = exitsWithin(limit);
             if (!exited) {
                 // Makes a JVM print a thread dump to its standard output.
@@ -77,7 +77,7 @@ final class Processes {
     }
 
     /** Starts a program with only the given environment and the PATH. */
-    static Running start(Path directory, String name, Map<String, String> environment, List<String> command) {
+    public static Running start(Path directory, String name, Map<String, String> environment, List<String> command) {
         Path stdout = directory.resolve(name + ".stdout");
         Path stderr = directory.resolve(name + ".stderr");
         ProcessBuilder builder = ProcessTree.command(directory, environment, command);
@@ -87,7 +87,7 @@ final class Processes {
     }
 
     /** Runs shell commands until one fails. The result has all their output in {@code stdout}. */
-    static Result shell(String commands) {
+    public static Result shell(String commands) {
         long started = System.nanoTime();
         ProcessBuilder builder = new ProcessBuilder("timeout", "4m", "sh", "-exc", commands);
         return assertDoesNotThrow(() -> {
@@ -98,7 +98,7 @@ final class Processes {
     }
 
     /** Runs shell commands that must succeed. */
-    static void run(String commands) {
+    public static void run(String commands) {
         shell(commands).succeeded();
     }
 }

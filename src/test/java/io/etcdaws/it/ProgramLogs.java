@@ -5,20 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.etcdaws.sandbox.NodeServices;
+import io.etcdaws.sandbox.machine.NodeServices;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Reads the logs of etcd-aws, which have one JSON object per line. */
-final class ProgramLogs {
+public final class ProgramLogs {
     private static final String AUDIT = "audit ";
 
     private ProgramLogs() {}
 
     /** A membership change as the program has recorded it. */
-    record Audit(JsonObject json) {
+    public record Audit(JsonObject json) {
         boolean describes(Recorder.Change seen) {
             JsonObject change = json.getAsJsonObject("change");
             boolean ofMember = seen.kind().equals("add")
@@ -40,7 +40,7 @@ final class ProgramLogs {
     }
 
     /** The messages of both modes, except what Java 25 prints if it is stopped while it starts. */
-    static Stream<String> messages(LabNode node) {
+    public static Stream<String> messages(LabNode node) {
         Path file = node.directory().resolve(NodeServices.PROGRAM_LOG);
         String log = Files.exists(file) ? assertDoesNotThrow(() -> Files.readString(file)) : "";
         return log.substring(0, log.lastIndexOf('\n') + 1)
@@ -51,7 +51,7 @@ final class ProgramLogs {
                 .map(line -> text(JsonParser.parseString(line), "message"));
     }
 
-    static List<Audit> audits(List<LabNode> nodes) {
+    public static List<Audit> audits(List<LabNode> nodes) {
         return nodes.stream()
                 .flatMap(ProgramLogs::messages)
                 .filter(message -> message.startsWith(AUDIT))

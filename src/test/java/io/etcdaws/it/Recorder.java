@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * Polls every node's etcd several times a second, even if the node is isolated. Records each change of the member list,
  * and which members were healthy before it. It is independent of etcd-aws.
  */
-final class Recorder {
+public final class Recorder {
     private static final Duration LIMIT = Duration.ofMillis(800);
 
     /**
@@ -35,7 +35,7 @@ final class Recorder {
     private static final Duration MOMENT = Duration.ofMillis(1500);
 
     /** An entry of the member list. */
-    record Entry(String id, String name, String peerUrl, boolean learner, boolean started) {
+    public record Entry(String id, String name, String peerUrl, boolean learner, boolean started) {
         @Override
         public String toString() {
             return (name.isEmpty() ? "unnamed" : name) + " at " + peerUrl + (learner ? ", learner" : "")
@@ -48,7 +48,7 @@ final class Recorder {
             String memberId, String clusterId, boolean healthy, long term, long index, Map<String, Entry> members) {}
 
     /** A change of the member with this id. The kind is its name in the audit log, such as {@code add}. */
-    record Change(String kind, String member) {}
+    public record Change(String kind, String member) {}
 
     /**
      * A change of the member list.
@@ -56,7 +56,7 @@ final class Recorder {
      * @param healthy the ids of the members that were healthy shortly before
      * @param live the subset that was healthy in the last poll before the change
      */
-    record Transition(
+    public record Transition(
             Instant at, Map<String, Entry> before, Map<String, Entry> after, Set<String> healthy, Set<String> live) {
         List<Change> changes() {
             List<Change> changes = new ArrayList<>();
@@ -213,7 +213,7 @@ final class Recorder {
     }
 
     /** Writes a remark into the timeline, such as an injected fault. Unchanged lines are not repeated. */
-    synchronized void remark(String what) {
+    public synchronized void remark(String what) {
         if (!what.equals(lastRemark)) {
             lastRemark = what;
             String line = Instant.now() + " " + what + "\n";
@@ -222,21 +222,21 @@ final class Recorder {
     }
 
     /** The nodes whose etcd was healthy in the last poll. */
-    synchronized Set<String> healthyNodes() {
+    public synchronized Set<String> healthyNodes() {
         return Set.copyOf(healthyNow.keySet());
     }
 
     /** The member list in the last poll. */
-    synchronized List<Entry> members() {
+    public synchronized List<Entry> members() {
         return List.copyOf(members.values());
     }
 
-    synchronized List<Transition> transitions() {
+    public synchronized List<Transition> transitions() {
         return List.copyOf(transitions);
     }
 
     /** Starts again with another cluster. */
-    synchronized void forget() {
+    public synchronized void forget() {
         transitions.clear();
         clusters.clear();
         lastHealthy.clear();

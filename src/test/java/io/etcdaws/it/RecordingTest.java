@@ -3,11 +3,11 @@ package io.etcdaws.it;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.ClusterId;
-import io.etcdaws.rules.backup.ChangeFile;
-import io.etcdaws.snapshot.ChangeFiles;
-import io.etcdaws.snapshot.DirectoryStore;
-import io.etcdaws.snapshot.Snapshots;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.model.etcd.ClusterId;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,21 +17,21 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 
 /** Base class for tests that record changes in a directory. */
-abstract class RecordingTest extends WholeProgramTest {
-    static final String RECORDING = "recording the changes after revision";
+public abstract class RecordingTest extends WholeProgramTest {
+    public static final String RECORDING = "recording the changes after revision";
 
-    final List<Processes.Running> programs = new ArrayList<>();
+    public final List<Processes.Running> programs = new ArrayList<>();
 
     @AfterEach
-    void endPrograms() {
+    public void endPrograms() {
         programs.forEach(RecordingTest::kill);
     }
 
-    static void kill(Processes.Running program) {
+    public static void kill(Processes.Running program) {
         program.process().destroyForcibly().onExit().join();
     }
 
-    LabNode backedUp(LabNode node) {
+    public LabNode backedUp(LabNode node) {
         return node.knowingItsData()
                 .with(
                         "ETCD_AWS_SNAPSHOT_LOCATION",
@@ -41,42 +41,42 @@ abstract class RecordingTest extends WholeProgramTest {
                 .with("ETCD_AWS_MANAGEMENT_ADDRESS", "off");
     }
 
-    Processes.Running periodicMode(LabNode node) {
+    public Processes.Running periodicMode(LabNode node) {
         programs.add(node.start());
         return programs.get(programs.size() - 1);
     }
 
-    static boolean hasSaid(Processes.Running program, String text) {
+    public static boolean hasSaid(Processes.Running program, String text) {
         return assertDoesNotThrow(() -> Files.readString(program.stderr())).contains(text);
     }
 
-    static void awaitSaid(Processes.Running program, String text) {
+    public static void awaitSaid(Processes.Running program, String text) {
         Awaitility.await(text).failFast(() -> !program.process().isAlive()).until(() -> hasSaid(program, text));
     }
 
-    ChangeFiles files(LabGroup group, String cluster) {
+    public ChangeFiles files(LabGroup group, String cluster) {
         return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name())
                 .changesOf(ClusterId.parseHex(cluster));
     }
 
-    static ChangeFile awaitSaved(ChangeFiles files, long revision) {
+    public static ChangeFile awaitSaved(ChangeFiles files, long revision) {
         return Awaitility.await("revision " + revision + " in the store")
                 .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
                 .orElseThrow();
     }
 
-    static void assertSays(String output, String... parts) {
+    public static void assertSays(String output, String... parts) {
         Stream.of(parts).forEach(part -> assertTrue(output.contains(part), () -> "no '" + part + "' in\n" + output));
     }
 
     /** A cluster of one member, whose changes are being recorded. */
-    record Recorded(LabGroup group, ChangeFiles files, KeyClient etcd, Processes.Running program) {}
+    public record Recorded(LabGroup group, ChangeFiles files, KeyClient etcd, Processes.Running program) {}
 
-    Recorded recorded() {
+    public Recorded recorded() {
         return recorded(groupOf(1).serving());
     }
 
-    Recorded recorded(LabGroup group) {
+    public Recorded recorded(LabGroup group) {
         LabNode node = backedUp(group.node(0));
         Processes.Running program = periodicMode(node);
         awaitSaid(program, RECORDING);
@@ -84,22 +84,22 @@ abstract class RecordingTest extends WholeProgramTest {
     }
 
     /** Terminates all instances, and launches a new one. */
-    static LabNode loseAll(LabGroup group) {
+    public static LabNode loseAll(LabGroup group) {
         group.nodes().forEach(LabNode::terminate);
         group.cloud().setDesired(1);
         return group.launch().knowingItsData();
     }
 
-    static String etcdctl(LabNode node, String arguments) {
+    public static String etcdctl(LabNode node, String arguments) {
         return node.etcdctl(arguments.split(" ", -1)).succeeded();
     }
 
-    static Processes.Result restore(LabNode node, String arguments) {
+    public static Processes.Result restore(LabNode node, String arguments) {
         return node.run(("snapshot restore --dry-run " + arguments).split(" ", -1));
     }
 
     /** Boots a new node, and restores the latest data on it. Returns the plan. */
-    static String restoreOn(LabNode node) {
+    public static String restoreOn(LabNode node) {
         node.machine().boot();
         node.machine().supervise();
         return node.run("snapshot", "restore", "latest", "--yes").succeeded();

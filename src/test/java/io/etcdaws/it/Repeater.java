@@ -9,15 +9,15 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assertions;
 
 /** Repeats a step in the background. */
-record Repeater(ScheduledExecutorService executor, Future<?> steps) {
-    static Repeater start(Duration pause, Runnable step) {
+public record Repeater(ScheduledExecutorService executor, Future<?> steps) {
+    public static Repeater start(Duration pause, Runnable step) {
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
         return new Repeater(
                 executor, executor.scheduleWithFixedDelay(step, 0, pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Waits until the current step is over. Fails if a step has failed. */
-    void stop() {
+    public void stop() {
         executor.shutdown();
         Awaitility.await("the last step").until(executor::isTerminated);
         if (!steps.isCancelled()) {

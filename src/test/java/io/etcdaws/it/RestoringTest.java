@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** Base class for tests that restore a group which has a snapshot. */
-abstract class RestoringTest extends WholeProgramTest {
+public abstract class RestoringTest extends WholeProgramTest {
     /** With the key {@code k} set to {@code old} in a stored snapshot, and to {@code new} after it. */
-    LiveGroup withASnapshot(LabGroup group, Consumer<LabNode> setUp) {
+    public LiveGroup withASnapshot(LabGroup group, Consumer<LabNode> setUp) {
         String location = "file://" + directory.resolve("store");
         LiveGroup live = live(
                         group,
@@ -24,7 +24,7 @@ abstract class RestoringTest extends WholeProgramTest {
     }
 
     /** The same, but only the members have {@code new}. Otherwise it depends on the moment whether the store has it, too. */
-    LiveGroup withoutRecording(LabGroup group) {
+    public LiveGroup withoutRecording(LabGroup group) {
         return withASnapshot(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off"));
     }
 }

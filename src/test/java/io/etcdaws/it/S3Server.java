@@ -1,8 +1,8 @@
 package io.etcdaws.it;
 
-import io.etcdaws.config.Defaults;
-import io.etcdaws.snapshot.S3Store;
-import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.backup.store.S3Store;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.platform.config.Defaults;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 
 /** An S3 server that checks signatures and checksums: SeaweedFS, a process that exits with this one. */
-final class S3Server {
+public final class S3Server {
     /** Its objects cannot be deleted for a day: deleting one only hides it. */
     static final String BUCKET = "backups";
 
@@ -34,18 +34,18 @@ final class S3Server {
     /** No node has this address, so the server's many ports are free. */
     private static final String ADDRESS = Tools.network() + "255.1";
 
-    static final String URL = "http://" + ADDRESS + ":" + PORT;
+    public static final String URL = "http://" + ADDRESS + ":" + PORT;
 
     private static boolean started;
 
     private S3Server() {}
 
     /** A part of the bucket. */
-    static String location(String part) {
+    public static String location(String part) {
         return "s3://" + BUCKET + "/" + part;
     }
 
-    static SnapshotStore store(String part, String endpoint) {
+    public static SnapshotStore store(String part, String endpoint) {
         return new S3Store(
                 LabGroup.SYSTEM,
                 Defaults.AWS.build(),
@@ -55,7 +55,7 @@ final class S3Server {
     }
 
     /** Runs the AWS CLI with the credentials of the nodes. */
-    static void cli(String arguments) {
+    public static void cli(String arguments) {
         Processes.run(cli() + arguments);
     }
 
@@ -65,7 +65,7 @@ final class S3Server {
     }
 
     /** Lets a node keep its snapshots in a part of the bucket. */
-    static LabNode use(LabNode node, String part) {
+    public static LabNode use(LabNode node, String part) {
         return node.with("ETCD_AWS_SNAPSHOT_LOCATION", location(part))
                 .with("ETCD_AWS_SNAPSHOT_ENDPOINT", URL)
                 .with("AWS_ACCESS_KEY_ID", "lab")
@@ -73,7 +73,7 @@ final class S3Server {
     }
 
     /** Starts the server and makes the bucket, unless an earlier test class has done so. */
-    static synchronized void start() throws IOException {
+    public static synchronized void start() throws IOException {
         if (started) {
             return;
         }

@@ -22,26 +22,26 @@ import org.junit.jupiter.api.io.TempDir;
  * group. They share it because forming a group takes longer than most tests.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class SharedGroupTest {
+public abstract class SharedGroupTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    static Path directory = Path.of("unset");
+    public static Path directory = Path.of("unset");
 
     private @Nullable LiveGroup live;
     private boolean whole;
     private int before;
 
     /** The group of all tests of this class. */
-    LiveGroup live() {
+    public LiveGroup live() {
         return Objects.requireNonNull(live);
     }
 
     /** How the member list has changed since this test began. */
-    List<Transition> transitions() {
+    public List<Transition> transitions() {
         List<Transition> all = live().recorder().transitions();
         return all.subList(before, all.size());
     }
 
-    abstract LiveGroup make() throws IOException;
+    public abstract LiveGroup make() throws IOException;
 
     @BeforeAll
     void form() throws IOException {

@@ -8,32 +8,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Does to a node's data what a bad disk does. */
-final class Spoiling {
+public final class Spoiling {
     private static final int BLOCK_BYTES = 64 * 1024;
 
     private Spoiling() {}
 
-    static Path database(LabNode node) {
+    public static Path database(LabNode node) {
         return node.dataDirectory().resolve("member/snap/db");
     }
 
-    static Path log(LabNode node) {
+    public static Path log(LabNode node) {
         return node.dataDirectory().resolve("member/wal/0000000000000000-0000000000000000.wal");
     }
 
     /** Zeros after the two meta pages, up to the end of the file. */
-    static void damageDatabase(LabNode node) {
+    public static void damageDatabase(LabNode node) {
         Path file = database(node);
         overwrite(file, 8192, new byte[Math.max(BLOCK_BYTES, (int) file.toFile().length() - 8192)]);
     }
 
     /** Zeros in the middle of what etcd has written. */
-    static void tearLog(LabNode node) {
+    public static void tearLog(LabNode node) {
         overwrite(log(node), writtenBytes(log(node)) / 1024 * 512L, new byte[4096]);
     }
 
     /** etcd reserves its log with zeros. */
-    static int writtenBytes(Path log) {
+    public static int writtenBytes(Path log) {
         byte[] content = assertDoesNotThrow(() -> Files.readAllBytes(log));
         int end = content.length;
         while (content[end - 1] == 0) {
@@ -43,14 +43,14 @@ final class Spoiling {
     }
 
     /** Replaces a text with another of the same length. A running etcd sees that, because it maps the file. */
-    static void replace(Path file, String right, String wrong) {
+    public static void replace(Path file, String right, String wrong) {
         String content = assertDoesNotThrow(() -> Files.readString(file, StandardCharsets.ISO_8859_1));
         for (int at = content.indexOf(right); at >= 0; at = content.indexOf(right, at + 1)) {
             overwrite(file, at, wrong.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 
-    static void overwrite(Path file, long at, byte[] bytes) {
+    public static void overwrite(Path file, long at, byte[] bytes) {
         assertDoesNotThrow(() -> {
             try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
                 open.seek(at);

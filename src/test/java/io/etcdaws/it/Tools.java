@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Locates the tools for the tests, using the variables that {@code scripts/lab/setup} prints. */
-final class Tools {
+public final class Tools {
     static {
         // Steps that normally take seconds can take minutes while other tests run.
         Awaitility.setDefaultTimeout(Duration.ofMinutes(4));
@@ -21,14 +21,14 @@ final class Tools {
     private Tools() {}
 
     /** An etcd release: its directory holds {@code bin/etcd} and {@code bin/etcdctl}. */
-    enum Etcd {
+    public enum Etcd {
         V3_4,
         V3_5,
         V3_7,
         /** The release that new stacks get. Without the lab's tools, the one on the PATH. */
         CURRENT;
 
-        String binary(String program) {
+        public String binary(String program) {
             String variable = this == CURRENT ? "ETCD_36" : name().replace("V3_", "ETCD_3");
             if (this == CURRENT && System.getenv(variable) == null) {
                 return onPath(program).toString();
@@ -84,7 +84,7 @@ final class Tools {
     }
 
     /** Reads a system property or a variable. A test without its tools fails; it is never skipped. */
-    static String required(String name) {
+    public static String required(String name) {
         String value = System.getProperty(name, System.getenv().getOrDefault(name, ""));
         assertFalse(value.isEmpty(), name + " is not set: run this test with scripts/test --only");
         return value;

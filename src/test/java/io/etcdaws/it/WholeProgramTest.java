@@ -23,28 +23,28 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Base class for tests of the whole program. Each test has its own group. */
-abstract class WholeProgramTest {
+public abstract class WholeProgramTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path directory = Path.of("unset");
+    public Path directory = Path.of("unset");
 
     private final List<Runnable> cleanUps = new ArrayList<>();
 
     /** A group of that many instances; the only one in its AWS. */
-    LabGroup groupOf(int desired) {
+    public LabGroup groupOf(int desired) {
         return groupOf(desired, Etcd.CURRENT);
     }
 
-    LabGroup groupOf(int desired, Etcd version, String... etcdFlags) {
+    public LabGroup groupOf(int desired, Etcd version, String... etcdFlags) {
         LabGroup group = new LabGroup(desired, directory, version, etcdFlags);
         cleanUps.add(group::close);
         return group;
     }
 
-    LiveGroup live(LabGroup group) {
+    public LiveGroup live(LabGroup group) {
         return live(group, node -> {});
     }
 
-    LiveGroup live(LabGroup group, Consumer<LabNode> setUp) {
+    public LiveGroup live(LabGroup group, Consumer<LabNode> setUp) {
         LiveGroup live = new LiveGroup(group, setUp);
         cleanUps.add(live::close);
         return live;
@@ -56,13 +56,13 @@ abstract class WholeProgramTest {
     }
 
     /** Checks a run's exit code and its message on standard error. */
-    static void assertEnds(int exitCode, String said, Result result) {
+    public static void assertEnds(int exitCode, String said, Result result) {
         assertEquals(exitCode, result.exitCode(), result::toString);
         assertTrue(result.stderr().contains(said), () -> "'" + said + "' was not said: " + result);
     }
 
     /** A token of root for an etcd that signs with HS256 and this key. */
-    static String token(String key) throws GeneralSecurityException {
+    public static String token(String key) throws GeneralSecurityException {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         String text = Stream.of("{\"alg\":\"HS256\",\"typ\":\"JWT\"}", "{\"username\":\"root\",\"revision\":1000000}")
                 .map(part -> base64.encodeToString(part.getBytes(StandardCharsets.UTF_8)))
@@ -73,7 +73,7 @@ abstract class WholeProgramTest {
     }
 
     /** Switches authentication on, and lets the program on this node log in as root. */
-    void requireLogin(LabNode node) throws IOException {
+    public void requireLogin(LabNode node) throws IOException {
         Stream.of("user add root:secret", "user grant-role root root", "auth enable")
                 .forEach(command -> node.etcdctl(command.split(" ", -1)).succeeded());
         Path password = Files.writeString(directory.resolve("password"), "secret");

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.awaitility.Awaitility;
 
 /** Writes one key after another, as an application does, and remembers what etcd has acknowledged. */
-final class Writer {
+public final class Writer {
     private static final String PREFIX = "lab/";
     /** The first key after all that begin with the prefix. */
     private static final String END = "lab0";
@@ -47,22 +47,22 @@ final class Writer {
         lastAcknowledgedNanos = now;
     }
 
-    int acknowledged() {
+    public int acknowledged() {
         return acknowledged.size();
     }
 
     /** The longest time between two writes that were acknowledged. */
-    Duration longestSilence() {
+    public Duration longestSilence() {
         return Duration.ofNanos(longestSilenceNanos);
     }
 
     /** Resets {@link #longestSilence}. */
-    void forgetSilence() {
+    public void forgetSilence() {
         longestSilenceNanos = 0;
     }
 
     /** The acknowledged writes that cannot be read now; there must be none. Requires a cluster with quorum. */
-    Set<String> lost() {
+    public Set<String> lost() {
         Set<String> lost = new TreeSet<>(acknowledged);
         JsonObject range = Awaitility.await("a read through a quorum")
                 .until(this::read, Optional::isPresent)

@@ -5,19 +5,19 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 
 /** Changes one value in the database file of a running etcd, as a failing disk does. etcd has no checksum that would show it. */
-final class WrongValue {
-    static final String KEY = "balance";
-    static final String RIGHT = "the-right-value";
-    static final String WRONG = "the-WRONG-value";
+public final class WrongValue {
+    public static final String KEY = "balance";
+    public static final String RIGHT = "the-right-value";
+    public static final String WRONG = "the-WRONG-value";
 
     private WrongValue() {}
 
-    static void writeRight(LabNode node) {
+    public static void writeRight(LabNode node) {
         Awaitility.await("a write")
                 .until(() -> EtcdGateway.put(node, KEY, RIGHT.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(5)));
     }
 
-    static void plant(LabNode node) {
+    public static void plant(LabNode node) {
         // etcd may not have written the value yet, or may be moving it to another page.
         Awaitility.await("the wrong value on " + node.id())
                 .during(Duration.ofMillis(500))

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.membership.rules.Removal;
+import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.FoundClusters.Kind;
-import io.etcdaws.rules.membership.Lines;
-import io.etcdaws.rules.membership.Removal;
-import io.etcdaws.rules.membership.Scene;
+import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

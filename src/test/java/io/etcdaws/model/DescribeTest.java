@@ -2,8 +2,10 @@ package io.etcdaws.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.rules.membership.Lines;
-import io.etcdaws.rules.membership.Scene;
+import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

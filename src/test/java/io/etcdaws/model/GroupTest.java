@@ -2,7 +2,9 @@ package io.etcdaws.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.rules.membership.Lines;
+import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.rules.membership.BootstrapId;
-import io.etcdaws.rules.membership.Lines;
+import io.etcdaws.membership.rules.BootstrapId;
+import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.model.aws.InstanceId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.etcdaws.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.os.ChildProcess;
-import io.etcdaws.os.HangingProgram;
+import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.HangingProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.commands.PresentCommands;
-import io.etcdaws.commands.PresentJson;
-import io.etcdaws.config.PresentConfiguration;
-import io.etcdaws.management.PresentEndpoint;
+import io.etcdaws.health.server.PresentEndpoint;
+import io.etcdaws.platform.config.PresentConfiguration;
 import io.etcdaws.sandbox.PresentSandbox;
+import io.etcdaws.startup.wiring.PresentCommands;
+import io.etcdaws.startup.wiring.PresentJson;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class Literals {
     private Literals() {}
 
-    /** The string literals that match a pattern, in the source of a package such as {@code cli}. */
+    /** The string literals that match a pattern, in the source of a package such as {@code platform/cli}. */
     public static List<String> in(String packageName, String pattern) {
         Pattern quoted = Pattern.compile("\"(" + pattern + ")\"");
         File[] files = new File("src/main/java/io/etcdaws", packageName).listFiles(File::isFile);

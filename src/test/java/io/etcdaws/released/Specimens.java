@@ -3,10 +3,10 @@ package io.etcdaws.released;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.model.Address;
-import io.etcdaws.model.InitialCluster;
-import io.etcdaws.model.InstanceId;
-import io.etcdaws.model.PeerUrl;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.PeerUrl;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

@@ -2,10 +2,11 @@ package io.etcdaws.sandbox;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.etcdaws.health.page.Journal;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.aws.CloudInstance;
-import io.etcdaws.view.Journal;
+import io.etcdaws.sandbox.machine.SandboxException;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.function.Executable;
 
 /** Sample states and helpers for tests of the sandbox. */
-final class Fixtures {
+public final class Fixtures {
     /** Gives each sample round a higher number. */
     private static final AtomicLong ROUNDS = new AtomicLong();
 
@@ -27,7 +28,7 @@ final class Fixtures {
     }
 
     /** The message with which an action fails. */
-    static String failure(Executable action) {
+    public static String failure(Executable action) {
         return String.valueOf(assertThrows(SandboxException.class, action).getMessage());
     }
 

@@ -1,6 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.released.Literals;
+import io.etcdaws.sandbox.machine.SandboxException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

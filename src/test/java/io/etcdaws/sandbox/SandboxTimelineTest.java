@@ -10,8 +10,8 @@ import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
-import io.etcdaws.view.Event;
+import io.etcdaws.health.page.Event;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;

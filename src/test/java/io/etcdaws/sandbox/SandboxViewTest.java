@@ -7,9 +7,9 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
-import io.etcdaws.view.Card;
-import io.etcdaws.view.View;
+import io.etcdaws.health.page.Card;
+import io.etcdaws.health.page.View;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

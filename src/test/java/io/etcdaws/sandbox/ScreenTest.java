@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

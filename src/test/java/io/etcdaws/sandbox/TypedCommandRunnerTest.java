@@ -6,8 +6,8 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.TypedCommand.Verb;
+import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.etcdaws.sandbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.RawHttp;
-import io.etcdaws.view.View;
+import io.etcdaws.health.page.View;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,15 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.checker.Excuse;
+import io.etcdaws.simulation.etcd.DataDisk;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Damages data and lets it diverge, and knows when only an operator can repair that. */
-final class BadData {
+public final class BadData {
     private final Simulation world;
     private int changedValues;
 
@@ -56,7 +59,7 @@ final class BadData {
     }
 
     /** Only a member's status and hashes show it. */
-    long revisionsAhead(DataDisk data) {
+    public long revisionsAhead(DataDisk data) {
         return ahead.contains(data.wrongValues) ? 1_000 : 0;
     }
 
@@ -80,7 +83,7 @@ final class BadData {
         }
     }
 
-    static boolean isBad(DataDisk data) {
+    public static boolean isBad(DataDisk data) {
         return data.damaged || data.hasLostEntries() || data.wrongValues != 0;
     }
 

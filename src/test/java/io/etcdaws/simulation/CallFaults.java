@@ -1,15 +1,16 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Address;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.Instance;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.simulation.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** The current latency, failure rate and staleness of calls to etcd and AWS. */
-final class CallFaults {
+public final class CallFaults {
     private static final long REMEMBERED = 60_000;
 
     private final VirtualTime time;
@@ -18,25 +19,25 @@ final class CallFaults {
     private long failedAt = VirtualTime.NEVER;
 
     /** The percentage of messages to etcd that are lost. */
-    int lost;
+    public int lost;
 
     /** The percentage of messages to etcd that take seconds. */
-    int slow;
+    public int slow;
 
     /** The percentage of AWS calls that fail. */
-    int awsFailing;
+    public int awsFailing;
 
     /** The percentage of answers about the group that omit instances. */
     int awsPartial;
 
     /** Whether AWS gives one instance the address of another. */
-    boolean awsMixes;
+    public boolean awsMixes;
 
-    boolean tagRefused;
-    boolean bucketFails;
+    public boolean tagRefused;
+    public boolean bucketFails;
 
     /** The maximum age of AWS answers, in milliseconds. */
-    long awsLag;
+    public long awsLag;
 
     CallFaults(VirtualTime time, RandomGenerator random) {
         this.time = time;
@@ -44,7 +45,7 @@ final class CallFaults {
     }
 
     /** Whether AWS has answered correctly for the last minute. */
-    boolean awsIsAccurate() {
+    public boolean awsIsAccurate() {
         return awsPartial == 0 && awsLag == 0 && !awsMixes && time.now() - inaccurateAt >= REMEMBERED;
     }
 
@@ -63,37 +64,37 @@ final class CallFaults {
         awsLag = 0;
     }
 
-    boolean losesMessage() {
+    public boolean losesMessage() {
         return happens(lost);
     }
 
-    boolean awsFails() {
+    public boolean awsFails() {
         boolean fails = happens(awsFailing);
         failedAt = fails ? time.now() : failedAt;
         return fails;
     }
 
-    boolean awsFailedSince(long moment) {
+    public boolean awsFailedSince(long moment) {
         return failedAt >= moment;
     }
 
     /** How long a message to etcd takes, in milliseconds. */
-    long etcdLatency() {
+    public long etcdLatency() {
         return happens(slow) ? 200 + random.nextLong(2_800) : 1 + random.nextLong(8);
     }
 
     /** How long a call to AWS takes. */
-    long awsLatency() {
+    public long awsLatency() {
         return 20 + random.nextLong(150);
     }
 
     /** The age of the next AWS answer. */
-    long awsAge() {
+    public long awsAge() {
         return awsLag == 0 ? 0 : random.nextLong(awsLag);
     }
 
     /** The group as AWS reports it in this call. */
-    Group report(Group group) {
+    public Group report(Group group) {
         List<Instance> instances = new ArrayList<>(group.instances());
         if (awsMixes && group.expected().size() > 1) {
             Optional<Address> wrong = group.expected().get(0).address();

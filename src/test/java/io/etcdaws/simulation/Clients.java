@@ -1,6 +1,8 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +14,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /** Applications that put and delete keys, and keep their own record of it. No value is written twice. */
-final class Clients {
+public final class Clients {
     private static final int KEYS = 5;
 
     /** One transaction. An empty value deletes its key. Without an answer, it may have been applied or not. */
-    record Write(ClusterId cluster, Map<String, String> values, Instant sentAt, Optional<Receipt> receipt) {}
+    public record Write(ClusterId cluster, Map<String, String> values, Instant sentAt, Optional<Receipt> receipt) {}
 
     /** What the client was told, and when by the true time. */
-    record Receipt(long revision, Instant at) {}
+    public record Receipt(long revision, Instant at) {}
 
     /** In the order in which they were sent. */
-    final List<Write> writes = new ArrayList<>();
+    public final List<Write> writes = new ArrayList<>();
 
     private final Simulation world;
     private final RandomGenerator random;
@@ -44,7 +46,7 @@ final class Clients {
     }
 
     /** The program is a client, too. */
-    CompletionStage<Void> write(SimulatedEtcd via, Map<String, String> values) {
+    public CompletionStage<Void> write(SimulatedEtcd via, Map<String, String> values) {
         int number = writes.size();
         Instant sentAt = world.time.instant();
         writes.add(new Write(via.disk.cluster, values, sentAt, Optional.empty()));

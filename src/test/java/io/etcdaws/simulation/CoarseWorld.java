@@ -1,17 +1,18 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Address;
-import io.etcdaws.model.ClusterId;
+import io.etcdaws.membership.rules.BootstrapIds;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.InitialCluster;
-import io.etcdaws.model.Member;
-import io.etcdaws.model.MemberId;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
-import io.etcdaws.model.PeerUrl;
-import io.etcdaws.rules.membership.BootstrapIds;
-import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.simulation.etcd.ClusterState;
+import io.etcdaws.simulation.program.Launcher.PeersFileText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,13 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.rules.Decider;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
-import io.etcdaws.reconcile.Round;
-import io.etcdaws.rules.membership.Decider;
-import io.etcdaws.rules.membership.Decision;
-import io.etcdaws.rules.membership.Rule;
+import io.etcdaws.simulation.checker.Excuse;
+import io.etcdaws.simulation.checker.MomentCounts;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the rules, decisions, guards and excuses that schedules have exercised. All workers share it. */
-final class Coverage {
+public final class Coverage {
     private final Map<Rule, Long> rules = new ConcurrentHashMap<>();
     private final Map<String, Long> decisions = new ConcurrentHashMap<>();
 
@@ -34,12 +36,12 @@ final class Coverage {
     /** How often each job ran, and what the jobs did. */
     final Map<String, Long> work = new ConcurrentHashMap<>();
 
-    final MomentCounts moments = new MomentCounts();
+    public final MomentCounts moments = new MomentCounts();
     final LongAdder schedules = new LongAdder();
     final LongAdder rounds = new LongAdder();
 
     /** The probes that only asked for a peer's status. */
-    final LongAdder rechecks = new LongAdder();
+    public final LongAdder rechecks = new LongAdder();
 
     /** Counts a round, and the guards that fired in it. */
     void round(Round round, Policy policy, Set<Guard> guards) {
@@ -62,7 +64,7 @@ final class Coverage {
         }
     }
 
-    void acted(String what) {
+    public void acted(String what) {
         work.merge(what, 1L, Long::sum);
     }
 

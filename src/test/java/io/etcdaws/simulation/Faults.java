@@ -1,12 +1,19 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.InstanceState;
-import io.etcdaws.model.Member;
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.PeerUrl;
-import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.simulation.aws.AwsModel;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.Launcher;
+import io.etcdaws.simulation.program.Launcher.PeersFileText;
+import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.program.RestoreRun;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,23 +1,24 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.EtcdConfigFile;
-import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.program.Launcher.PeersFileText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** An operator who works on the nodes by hand, and keeps their own record of the pause. */
-final class HandWork {
+public final class HandWork {
 
     private static final long HOUR = 3_600_000;
 
     private final Simulation world;
 
     /** The last pause, in true milliseconds. */
-    long pausedAt;
+    public long pausedAt;
 
-    long pausedUntil;
+    public long pausedUntil;
 
     HandWork(Simulation world) {
         this.world = world;
@@ -64,7 +65,7 @@ final class HandWork {
         return file;
     }
 
-    Optional<EtcdConfigFile> configFileOf(SimulatedInstance machine) {
+    public Optional<EtcdConfigFile> configFileOf(SimulatedInstance machine) {
         return machine.configFile
                 .filter(file -> machine.hasData(
                         data -> data.cluster.equals(file.initial().cluster())))

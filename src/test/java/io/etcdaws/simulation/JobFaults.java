@@ -1,5 +1,11 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.aws.StoreModel;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.MaintenancePort;
+import io.etcdaws.simulation.program.Program;
 import java.util.concurrent.CompletionStage;
 
 /** Injects the faults that concern the jobs. Each ends by itself, at the latest when all faults stop. */

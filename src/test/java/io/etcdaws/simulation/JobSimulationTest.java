@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

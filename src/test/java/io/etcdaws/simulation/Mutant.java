@@ -1,8 +1,10 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.simulation.EtcdModel.Version;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,20 +1,21 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Address;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.simulation.time.VirtualTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
 /** Models connectivity between machines. A machine always reaches itself. */
-final class Network {
+public final class Network {
     private record Link(Address from, Address to) {}
 
     private final VirtualTime time;
     private final Set<Link> cut = new HashSet<>();
     private final Map<Link, Long> changedAt = new HashMap<>();
 
-    Network(VirtualTime time) {
+    public Network(VirtualTime time) {
         this.time = time;
     }
 
@@ -32,14 +33,14 @@ final class Network {
     }
 
     /** Whether packets pass in both directions. */
-    boolean connected(Address one, Address other) {
+    public boolean connected(Address one, Address other) {
         return one.equals(other)
                 || cut.isEmpty()
                 || !(cut.contains(new Link(one, other)) || cut.contains(new Link(other, one)));
     }
 
     /** When the connection last changed, in milliseconds since the beginning. */
-    long since(Address one, Address other) {
+    public long since(Address one, Address other) {
         return Math.max(
                 changedAt.getOrDefault(new Link(one, other), 0L), changedAt.getOrDefault(new Link(other, one), 0L));
     }

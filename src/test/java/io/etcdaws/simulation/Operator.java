@@ -1,13 +1,17 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.Until;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Condition;
-import io.etcdaws.model.InstanceId;
-import io.etcdaws.rules.membership.Decision;
-import io.etcdaws.rules.membership.Decision.Refuse;
-import io.etcdaws.rules.membership.Decision.Until;
-import io.etcdaws.rules.membership.Decision.Wait;
-import io.etcdaws.rules.membership.Rule;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.checker.Excuse;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.program.RestoreRun;
 import java.util.List;
 import java.util.Optional;
 

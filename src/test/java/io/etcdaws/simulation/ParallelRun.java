@@ -1,5 +1,7 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.simulation.EtcdModel.Version;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * @param steps the faults, ordered by time
  * @param quietAt when all faults stop, in milliseconds
  */
-record Plan(long seed, int nodes, Version version, Set<Option> options, List<Step> steps, long quietAt) {
+public record Plan(long seed, int nodes, Version version, Set<Option> options, List<Step> steps, long quietAt) {
     private static final List<Step.Kind> KINDS = List.copyOf(EnumSet.range(Step.Kind.CRASH, Step.Kind.CORRUPT_ALARM));
     private static final List<Step.Kind> KINDS_OF_JOBS =
             List.copyOf(EnumSet.complementOf(EnumSet.range(Step.Kind.CRASH, Step.Kind.DIVERGE_AFTER_COMPACT_ZERO)));
@@ -37,7 +37,7 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
     private static final long AFTER = 5_000;
 
     /** A way in which a group may differ from an ordinary one. */
-    enum Option {
+    public enum Option {
         /** The program never runs in periodic mode. */
         ONE_SHOT(10),
         JOIN_AS_VOTER(4),
@@ -70,7 +70,7 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
         }
     }
 
-    Plan {
+    public Plan {
         options = new TreeSet<>(options);
         // One-shot mode exits, so it must run again before each start of etcd.
         if (options.contains(Option.ONE_SHOT)) {
@@ -124,24 +124,24 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
     }
 
     /** Whether the program can read etcd's data directory. */
-    boolean dataSeen() {
+    public boolean dataSeen() {
         return !has(Option.DATA_DIRECTORY_UNKNOWN);
     }
 
-    boolean decidesStarts() {
+    public boolean decidesStarts() {
         return !has(Option.STARTS_WITHOUT_DECISION);
     }
 
     /** Whether the program examines the data before each start of etcd. */
-    boolean examinesData() {
+    public boolean examinesData() {
         return dataSeen() && decidesStarts();
     }
 
-    boolean has(Option option) {
+    public boolean has(Option option) {
         return options.contains(option);
     }
 
-    boolean has(Step.Kind... kinds) {
+    public boolean has(Step.Kind... kinds) {
         return steps.stream().map(Step::kind).anyMatch(List.of(kinds)::contains);
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /** Switches the program's log off for a test class. It would write a hundred lines per schedule. */
-final class QuietLog implements BeforeAllCallback, AfterAllCallback {
+public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
     private final Logger program = (Logger) LoggerFactory.getLogger("io.etcdaws");
     private final @Nullable Level before = program.getLevel();
 

@@ -3,6 +3,8 @@ package io.etcdaws.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,22 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.ClusterId;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Instance;
-import io.etcdaws.model.InstanceId;
-import io.etcdaws.model.Member;
-import io.etcdaws.reconcile.Round;
-import io.etcdaws.rules.membership.Decision.Wait;
-import io.etcdaws.rules.membership.Rule;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.checker.Excuse;
+import io.etcdaws.simulation.etcd.ClusterState;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.Program;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,7 +29,7 @@ import java.util.stream.Stream;
  * Decides whether the group can still recover by itself. Needing an operator is a violation unless the faults alone
  * caused it.
  */
-final class Recovery {
+public final class Recovery {
     private final Simulation world;
     private final Set<Kind> diskFaults = EnumSet.noneOf(Kind.class);
 
@@ -98,7 +105,7 @@ final class Recovery {
         return whyOperatorIsNeeded().isPresent();
     }
 
-    Optional<Excuse> whyOperatorIsNeeded() {
+    public Optional<Excuse> whyOperatorIsNeeded() {
         boolean down = world.leader().isEmpty();
         return Excuse.FOUNDERS_GONE
                 .when(down && initialClusterCannotForm())
@@ -137,7 +144,7 @@ final class Recovery {
     }
 
     /** Whether a disk was rolled back. Its member has lost acknowledged writes, and the program cannot detect that. */
-    boolean diskRolledBack() {
+    public boolean diskRolledBack() {
         return diskFaults.contains(Kind.ROLL_BACK_DISK);
     }
 
@@ -145,7 +152,7 @@ final class Recovery {
      * One-shot runs do not tag the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
      * unreadable data, or an etcd start delayed by a full disk or a hung program.
      */
-    boolean hiddenFromOneShots() {
+    public boolean hiddenFromOneShots() {
         return world.plan.has(Option.ONE_SHOT)
                 && world.aws.tag.isEmpty()
                 && (dataUnseen()
@@ -154,7 +161,7 @@ final class Recovery {
     }
 
     /** Whether a disk that the program cannot read was lost, copied or rolled back. */
-    boolean diskLostUnseen() {
+    public boolean diskLostUnseen() {
         return !world.plan.dataSeen() && !diskFaults.isEmpty();
     }
 
@@ -170,7 +177,7 @@ final class Recovery {
     }
 
     /** Whether the newest surviving list contains the data's member. A removed member's data must not be reused. */
-    boolean isListed(DataDisk data) {
+    public boolean isListed(DataDisk data) {
         return newestState(data.cluster)
                 .filter(newest -> newest.find(data.self).isEmpty())
                 .isEmpty();
@@ -202,11 +209,11 @@ final class Recovery {
         return isIntactQuorumDown() && whyIntactQuorumIsDown().isEmpty();
     }
 
-    boolean isIntactQuorumDown() {
+    public boolean isIntactQuorumDown() {
         return world.quiet && world.leader().isEmpty() && isQuorumIntact(machine -> true);
     }
 
-    Optional<Excuse> whyIntactQuorumIsDown() {
+    public Optional<Excuse> whyIntactQuorumIsDown() {
         if (!isQuorumIntact(machine -> !waitsToJoinWithUnseenData(machine))) {
             return Optional.of(Excuse.UNKNOWN_DATA_DIRECTORY);
         }
@@ -260,7 +267,7 @@ final class Recovery {
     }
 
     /** The newest state of a cluster that any disk records as committed. */
-    Optional<ClusterState> newestState(ClusterId cluster) {
+    public Optional<ClusterState> newestState(ClusterId cluster) {
         return newest(disks(world.machines().stream()).filter(disk -> disk.cluster.equals(cluster)));
     }
 
@@ -287,7 +294,7 @@ final class Recovery {
      * Whether a node's data may be undetectable until its etcd starts: the data directory is unknown and there is no
      * tag.
      */
-    boolean dataUnseen() {
+    public boolean dataUnseen() {
         return !world.plan.dataSeen() && world.aws.tag.isEmpty();
     }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -2,6 +2,8 @@ package io.etcdaws.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,21 +1,52 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Address;
-import io.etcdaws.model.ClusterId;
-import io.etcdaws.model.Instance;
-import io.etcdaws.model.InstanceId;
-import io.etcdaws.model.Member;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.membership.rules.BootstrapIds;
+import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.model.MembershipChange.Remove;
-import io.etcdaws.model.PeerUrl;
-import io.etcdaws.os.Threads;
-import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
-import io.etcdaws.reconcile.Round;
-import io.etcdaws.reconcile.RunResult;
-import io.etcdaws.rules.membership.BootstrapIds;
-import io.etcdaws.rules.membership.Decision.Converged;
-import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.aws.AwsModel;
+import io.etcdaws.simulation.aws.HookModel;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.aws.StoreModel;
+import io.etcdaws.simulation.checker.ChangeInvariants;
+import io.etcdaws.simulation.checker.CommonExcuses;
+import io.etcdaws.simulation.checker.DataInvariants;
+import io.etcdaws.simulation.checker.Excuse;
+import io.etcdaws.simulation.checker.FormingInvariants;
+import io.etcdaws.simulation.checker.HandWorkInvariants;
+import io.etcdaws.simulation.checker.Invariant;
+import io.etcdaws.simulation.checker.JobInvariants;
+import io.etcdaws.simulation.checker.LifecycleInvariants;
+import io.etcdaws.simulation.checker.MomentsAreExact;
+import io.etcdaws.simulation.checker.ProgressInvariants;
+import io.etcdaws.simulation.checker.RebuildInvariants;
+import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.EtcdApi;
+import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.etcd.Transcript;
+import io.etcdaws.simulation.program.InFlight;
+import io.etcdaws.simulation.program.Launcher;
+import io.etcdaws.simulation.program.Launcher.PeersFileText;
+import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.program.RealFiles;
+import io.etcdaws.simulation.program.RestoreRun;
+import io.etcdaws.simulation.time.Fibers;
+import io.etcdaws.simulation.time.VirtualActors;
+import io.etcdaws.simulation.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -39,45 +70,45 @@ import org.jspecify.annotations.Nullable;
  * until all faults have stopped and the group has converged. One thing happens at a time, and in the same way each
  * time.
  */
-final class Simulation implements EtcdModel.Watcher {
+public final class Simulation implements EtcdModel.Watcher {
     /** How long after the last fault the group may take to converge, in milliseconds. */
-    static final long PATIENCE = 600_000;
+    public static final long PATIENCE = 600_000;
 
     private static final long BOOT = 1_500;
     private static final long ETCD_RESTART = 2_000;
     private static final long WRITE_EVERY = 4_000;
     private static final int MOST_EVENTS = 400_000;
 
-    final Plan plan;
-    final VirtualActors actors;
-    final VirtualTime time;
-    final RandomGenerator random;
-    final Network network;
-    final CallFaults calls;
-    final EtcdModel etcd;
-    final EtcdApi api;
-    final AwsModel aws = new AwsModel(this);
-    final HookModel hooks = new HookModel(this);
-    final StoreModel store = new StoreModel(this);
-    final Clients clients;
-    final RealFiles files = new RealFiles();
-    final MomentsAreExact moments;
-    final Launcher launcher;
-    final Coverage coverage;
-    final Recovery recovery = new Recovery(this);
-    final CommonExcuses excusedBy = new CommonExcuses(this);
-    final BadData badData = new BadData(this);
-    final HandWork handWork = new HandWork(this);
-    final List<InFlight> inFlight = new ArrayList<>();
+    public final Plan plan;
+    public final VirtualActors actors;
+    public final VirtualTime time;
+    public final RandomGenerator random;
+    public final Network network;
+    public final CallFaults calls;
+    public final EtcdModel etcd;
+    public final EtcdApi api;
+    public final AwsModel aws = new AwsModel(this);
+    public final HookModel hooks = new HookModel(this);
+    public final StoreModel store = new StoreModel(this);
+    public final Clients clients;
+    public final RealFiles files = new RealFiles();
+    public final MomentsAreExact moments;
+    public final Launcher launcher;
+    public final Coverage coverage;
+    public final Recovery recovery = new Recovery(this);
+    public final CommonExcuses excusedBy = new CommonExcuses(this);
+    public final BadData badData = new BadData(this);
+    public final HandWork handWork = new HandWork(this);
+    public final List<InFlight> inFlight = new ArrayList<>();
 
     /** Clusters that operators have formed by mistake. */
-    final Set<ClusterId> strays = new HashSet<>();
+    public final Set<ClusterId> strays = new HashSet<>();
 
     /** Machines outside AWS. */
-    final List<SimulatedInstance> outsiders = new ArrayList<>();
+    public final List<SimulatedInstance> outsiders = new ArrayList<>();
 
     /** Whether all faults have stopped. */
-    boolean quiet;
+    public boolean quiet;
 
     /** Whether an etcd has exited because its log does not match the leader's. */
     boolean panicked;
@@ -126,7 +157,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Also tells each excuse that the schedule has needed, once. */
-    static Optional<Violation> run(Plan plan, VirtualActors actors, Coverage coverage, Consumer<Excuse> needed) {
+    public static Optional<Violation> run(Plan plan, VirtualActors actors, Coverage coverage, Consumer<Excuse> needed) {
         Simulation world = new Simulation(plan, actors, coverage, null);
         Optional<Violation> found = world.run();
         world.excused.forEach(needed);
@@ -164,7 +195,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Passes an event to all invariants. */
-    void each(Consumer<Invariant> event) {
+    public void each(Consumer<Invariant> event) {
         try {
             invariants.forEach(event);
             event.accept(moments);
@@ -174,7 +205,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Stores the first violation, because futures swallow exceptions. */
-    void fail(Violation found) {
+    public void fail(Violation found) {
         if (violation.isEmpty()) {
             violation = Optional.of(found);
             note("world", "VIOLATED " + found.getMessage());
@@ -182,7 +213,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Returns whether the excuse applies, and counts it if so. Ask only about a promise that is broken. */
-    boolean excuses(Excuse excuse, boolean applies) {
+    public boolean excuses(Excuse excuse, boolean applies) {
         if (applies && violation.isEmpty() && excused.add(excuse)) {
             note("world", "EXCUSED " + excuse);
         }
@@ -219,7 +250,7 @@ final class Simulation implements EtcdModel.Watcher {
     // Queries.
 
     /** The machine that currently has the address, inside or outside AWS. */
-    Optional<SimulatedInstance> machineAt(Address address) {
+    public Optional<SimulatedInstance> machineAt(Address address) {
         for (SimulatedInstance outsider : outsiders) {
             if (outsider.address.equals(address)) {
                 return Optional.of(outsider);
@@ -229,22 +260,22 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** All machines, including terminated ones. */
-    List<SimulatedInstance> machines() {
+    public List<SimulatedInstance> machines() {
         return Stream.concat(aws.machines().stream(), outsiders.stream()).toList();
     }
 
     /** The disks of all machines that have not terminated. */
-    Stream<DataDisk> survivingDisks() {
+    public Stream<DataDisk> survivingDisks() {
         return machines().stream().filter(it -> !it.state.terminal()).flatMap(it -> Stream.ofNullable(it.data));
     }
 
     /** Whether a process runs in the group, and not by an operator's mistake. */
-    boolean isOfGroup(SimulatedEtcd process) {
+    public boolean isOfGroup(SimulatedEtcd process) {
         return process.machine.inGroup && !strays.contains(process.disk.cluster);
     }
 
     /** Whether the group has expected the instance throughout the last {@code millis}. */
-    boolean wasExpectedFor(InstanceId id, long millis) {
+    public boolean wasExpectedFor(InstanceId id, long millis) {
         return aws.heldFor(
                 millis, group -> group.find(id).filter(Instance::expected).isPresent());
     }
@@ -258,11 +289,11 @@ final class Simulation implements EtcdModel.Watcher {
         etcd.wake();
     }
 
-    boolean disturbedSince(long moment) {
+    public boolean disturbedSince(long moment) {
         return disturbedAt >= moment;
     }
 
-    void whenThawed(SimulatedEtcd process, Runnable arrival) {
+    public void whenThawed(SimulatedEtcd process, Runnable arrival) {
         // A frozen process may read a buffered request when it resumes, even if the client has given up.
         if (random.nextBoolean()) {
             thawed.add(() -> {
@@ -273,7 +304,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    void thaw(SimulatedEtcd process) {
+    public void thaw(SimulatedEtcd process) {
         process.frozen = false;
         disturbed();
         List<Runnable> arrivals = List.copyOf(thawed);
@@ -283,7 +314,7 @@ final class Simulation implements EtcdModel.Watcher {
 
     // Machines.
 
-    void started(SimulatedInstance machine) {
+    public void started(SimulatedInstance machine) {
         note(machine.id.value(), "boots at " + machine.address);
         machine.fileReady = false;
         machine.bootedAt = time.now();
@@ -317,17 +348,17 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Resolves a DNS name to its machine's address. */
-    Address resolve(Address host) {
+    public Address resolve(Address host) {
         SimulatedInstance machine = named.get(host);
         return machine == null ? host : machine.address;
     }
 
-    void changed() {
+    public void changed() {
         convergedAt = -1;
     }
 
     /** A machine has been stopped, or terminated. */
-    void ended(SimulatedInstance machine) {
+    public void ended(SimulatedInstance machine) {
         note(machine.id.value(), "ends: " + machine.state);
         halt(machine);
     }
@@ -347,7 +378,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Runs an operator's command as a fiber. */
-    void startCommand(VirtualTime.Stoppable process, Callable<?> command) {
+    public void startCommand(VirtualTime.Stoppable process, Callable<?> command) {
         time.as(process, () -> {
             CompletionStage<?> end = Threads.start("command", command).result();
             end.whenComplete((result, failure) -> {
@@ -366,7 +397,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** The program dies between two steps; the service manager starts it again. */
-    void crash(Program program) {
+    public void crash(Program program) {
         note(program.machine.id.value(), "the program crashes");
         stop(program);
         if (program.isPeriodic()) {
@@ -382,7 +413,7 @@ final class Simulation implements EtcdModel.Watcher {
         });
     }
 
-    void ended(Program program, RunResult outcome) {
+    public void ended(Program program, RunResult outcome) {
         note(program.machine.id.value(), "the program ends: " + outcome.message());
         stop(program);
         if (program.isPeriodic()) {
@@ -436,13 +467,13 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    void startEtcdLater(SimulatedInstance machine) {
+    public void startEtcdLater(SimulatedInstance machine) {
         time.after(ETCD_RESTART + random.nextLong(3_000), () -> startEtcd(machine));
     }
 
     // Events.
 
-    void round(Program program, Round round) {
+    public void round(Program program, Round round) {
         coverage.round(round, program.policy(), program.newlyFired(Guard.fired()));
         if (transcript != null) {
             note(program.machine.id.value(), Transcript.round(round));
@@ -479,7 +510,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** The program stops a machine's etcd, and the service manager restarts it. */
-    void endEtcd(SimulatedInstance machine) {
+    public void endEtcd(SimulatedInstance machine) {
         Optional.ofNullable(machine.etcd).ifPresent(process -> {
             note(machine.id.value(), "ends etcd");
             each(invariant -> invariant.stops(machine));
@@ -554,19 +585,19 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** How long the group has been converged, in milliseconds; negative if it is not. */
-    long convergedFor() {
+    public long convergedFor() {
         return convergedAt < 0 ? -1 : time.now() - convergedAt;
     }
 
     /** A leader that serves with quorum, if there is one. */
-    Optional<SimulatedEtcd> leader() {
+    public Optional<SimulatedEtcd> leader() {
         return etcd.processes().stream()
                 .filter(process -> process.leads() && etcd.healthy(process))
                 .findFirst();
     }
 
     /** The reason why the group has not converged; empty if it has. */
-    String notConverged() {
+    public String notConverged() {
         String mismatch = mismatch();
         if (!mismatch.isEmpty()) {
             return mismatch;
@@ -583,7 +614,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** How the cluster differs from the group; empty if they match. */
-    String mismatch() {
+    public String mismatch() {
         Optional<SimulatedEtcd> leader = leader();
         if (leader.isEmpty()) {
             return "no cluster serves with quorum";
@@ -619,7 +650,7 @@ final class Simulation implements EtcdModel.Watcher {
         return "";
     }
 
-    void note(String who, String what) {
+    public void note(String who, String what) {
         if (transcript != null) {
             transcript.accept(String.format(Locale.ROOT, "%7.1fs  %-10s  %s", time.now() / 1000.0, who, what));
         }

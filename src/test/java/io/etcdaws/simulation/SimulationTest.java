@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.simulation.EtcdModel.Version;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,21 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Member;
+import io.etcdaws.membership.rules.Damage;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
-import io.etcdaws.rules.membership.Damage;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Stops a serving etcd, and leaves something behind that its next start could mistake for damage, or for sound data. */
-record StartFaults(Simulation world) {
-    enum Setup {
+public record StartFaults(Simulation world) {
+    public enum Setup {
         PORT_IN_USE,
         WRONG_VERSION,
         BROKEN_PROGRAM
@@ -41,7 +45,7 @@ record StartFaults(Simulation world) {
     }
 
     /** What a scratch etcd does on this machine, and what the program makes of that. */
-    Trial trial(SimulatedInstance machine, StoppedData data) {
+    public Trial trial(SimulatedInstance machine, StoppedData data) {
         Optional<Setup> setup = machine.brokenSetup.filter(it -> it != Setup.PORT_IN_USE);
         String version = setup.equals(Optional.of(Setup.WRONG_VERSION)) ? "3.3.27" : world.plan.version().text;
         return setup.isPresent() || machine.hasData(disk -> disk.damaged)

@@ -8,8 +8,8 @@ package io.etcdaws.simulation;
  * @param who the index of the machine, modulo the number of machines
  * @param amount a duration in seconds or a count, depending on the kind
  */
-record Step(long at, Kind kind, int who, int amount) {
-    enum Kind {
+public record Step(long at, Kind kind, int who, int amount) {
+    public enum Kind {
         /** The program crashes, and is started again after that many seconds. */
         CRASH,
         /** The program crashes at one of its next calls, and is started again. */

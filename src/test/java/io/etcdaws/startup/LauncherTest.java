@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.config.EnvironmentFile;
-import io.etcdaws.config.TypedPath;
 import io.etcdaws.model.Shell;
+import io.etcdaws.platform.config.EnvironmentFile;
+import io.etcdaws.platform.config.TypedPath;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.aws.AwsClients;
-import io.etcdaws.rules.certificates.StoredValue;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.aws.AwsClients;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.rules.certificates.Authority;
-import io.etcdaws.rules.certificates.ClientCredentials;
-import io.etcdaws.rules.certificates.StoredValue;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

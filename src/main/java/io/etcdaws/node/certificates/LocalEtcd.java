@@ -1,10 +1,10 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.node.DirectHttp;
 import io.etcdaws.node.Machine;
-import io.etcdaws.os.Threads;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.platform.http.DirectHttp;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;

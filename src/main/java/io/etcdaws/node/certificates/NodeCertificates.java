@@ -2,11 +2,11 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
-import io.etcdaws.rules.certificates.Authority;
-import io.etcdaws.rules.certificates.ClientCredentials;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.StoredValue;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;

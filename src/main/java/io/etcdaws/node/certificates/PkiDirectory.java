@@ -1,11 +1,11 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.etcd.Pem;
-import io.etcdaws.files.SharedFile;
 import io.etcdaws.node.Machine;
-import io.etcdaws.os.ScratchDirectory;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.platform.etcd.credentials.Pem;
+import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.PkiFile;
-import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.StoredValue;
 import java.util.List;
 
 /**

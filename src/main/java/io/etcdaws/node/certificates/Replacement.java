@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.PkiFile;
 
 /** The new content of a file, and why it is written. */
 public record Replacement(PkiFile file, String reason, String content) {

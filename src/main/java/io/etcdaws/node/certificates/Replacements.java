@@ -1,12 +1,12 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.Address;
-import io.etcdaws.rules.certificates.Authority;
-import io.etcdaws.rules.certificates.ClientCredentials;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.Issued;
-import io.etcdaws.rules.certificates.PkiFile;
-import io.etcdaws.rules.certificates.Renewal;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.Issued;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.Renewal;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

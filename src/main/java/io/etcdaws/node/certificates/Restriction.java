@@ -2,8 +2,8 @@ package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.etcd.EtcdClient;
-import io.etcdaws.os.Retry;
+import io.etcdaws.platform.etcd.EtcdClient;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import io.etcdaws.rules.certificates.Authority;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.PkiFile;
-import io.etcdaws.rules.certificates.Rotation;
-import io.etcdaws.rules.certificates.StoredValue;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.Rotation;
+import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

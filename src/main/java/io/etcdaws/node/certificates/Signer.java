@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.etcd.Signatures;
-import io.etcdaws.rules.certificates.Renewal;
-import io.etcdaws.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.Renewal;
+import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.platform.etcd.credentials.Signatures;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

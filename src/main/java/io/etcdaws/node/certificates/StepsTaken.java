@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.os.Retry;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,15 +1,15 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.files.LimitedFile;
-import io.etcdaws.files.SharedFile;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
-import io.etcdaws.os.Retry;
-import io.etcdaws.os.ScratchDirectory;
-import io.etcdaws.rules.certificates.Storage;
-import io.etcdaws.rules.certificates.StoredValue;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.Storage;
+import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

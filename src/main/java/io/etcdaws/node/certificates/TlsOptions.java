@@ -2,7 +2,7 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

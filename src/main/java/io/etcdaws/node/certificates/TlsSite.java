@@ -3,7 +3,7 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
-import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.Installed;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Map;

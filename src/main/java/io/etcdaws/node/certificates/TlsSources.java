@@ -1,14 +1,14 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.os.Retry;
-import io.etcdaws.rules.certificates.Acceptance;
-import io.etcdaws.rules.certificates.Authority;
-import io.etcdaws.rules.certificates.ClientCredentials;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.PkiFile;
-import io.etcdaws.rules.certificates.Storage;
-import io.etcdaws.rules.certificates.StoredValue;
-import io.etcdaws.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.Acceptance;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.Storage;
+import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,9 +1,9 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.Programs;
-import io.etcdaws.rules.certificates.EtcdTrust;
-import io.etcdaws.rules.certificates.Installed;
-import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.EtcdTrust;
+import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
 
 /** Restarts etcd when its signers or its key for tokens have changed. */

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.rules.certificates.Renewal;
+import io.etcdaws.node.rules.certificates.Renewal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;

@@ -1,11 +1,11 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.etcd.CredentialsException;
-import io.etcdaws.etcd.Pem;
-import io.etcdaws.etcd.Signatures;
-import io.etcdaws.model.Address;
-import io.etcdaws.rules.certificates.Issued;
-import io.etcdaws.rules.certificates.Section;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.node.rules.certificates.Issued;
+import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.etcd.credentials.Pem;
+import io.etcdaws.platform.etcd.credentials.Signatures;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;

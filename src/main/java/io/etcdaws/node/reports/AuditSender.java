@@ -1,11 +1,11 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.aws.AwsClients;
-import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.aws.CloudWatchLogs;
-import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.Describe;
-import io.etcdaws.os.Threads;
+import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.CloudWatchLogs;
+import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.os.ChildProcess;
+import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

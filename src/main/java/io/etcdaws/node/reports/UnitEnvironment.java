@@ -1,9 +1,9 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.config.Overrides;
-import io.etcdaws.config.Settings;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.Settings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

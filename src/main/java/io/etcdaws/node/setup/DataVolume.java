@@ -1,13 +1,13 @@
 package io.etcdaws.node.setup;
 
-import static io.etcdaws.rules.setup.Layout.DATA;
+import static io.etcdaws.node.rules.setup.Layout.DATA;
 
-import io.etcdaws.files.AtomicFile;
-import io.etcdaws.files.Links;
 import io.etcdaws.model.Shell;
 import io.etcdaws.node.Programs;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.Disks;
+import io.etcdaws.node.rules.setup.Disks;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

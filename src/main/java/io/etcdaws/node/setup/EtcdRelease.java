@@ -1,10 +1,10 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.Passwords;
-import io.etcdaws.os.Retry;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,17 +1,17 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.EtcdVersion;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
-import io.etcdaws.os.Threads;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.Restart;
-import io.etcdaws.rules.setup.Rollback;
-import io.etcdaws.rules.setup.Rollback.Verdict;
-import io.etcdaws.rules.setup.SetupOptions;
-import io.etcdaws.rules.setup.Tls;
-import io.etcdaws.rules.setup.Units;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.Rollback;
+import io.etcdaws.node.rules.setup.Rollback.Verdict;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.files.Links;
 import io.etcdaws.model.Shell;
 import io.etcdaws.node.Machine;
-import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.Units;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

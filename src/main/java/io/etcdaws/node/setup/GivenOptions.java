@@ -1,9 +1,9 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.cli.Misuse;
 import io.etcdaws.node.Machine;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Misuse;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;

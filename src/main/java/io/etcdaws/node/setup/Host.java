@@ -1,13 +1,13 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.cli.Session;
 import io.etcdaws.model.Passwords;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.rules.setup.SetupOptions;
-import io.etcdaws.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Session;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public record Host(
         Host open(Session session, SetupOptions options) throws IOException;
     }
 
-    /** AWS and other servers. Calls of AWS fail with {@link io.etcdaws.aws.AwsFailure}. */
+    /** AWS and other servers. Calls of AWS fail with {@link io.etcdaws.platform.aws.AwsFailure}. */
     public interface Cloud {
         void fetch(String source, Path target) throws IOException;
 

@@ -1,13 +1,13 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.files.Links;
 import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
-import io.etcdaws.rules.certificates.PkiFile;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.SetupOptions;
-import io.etcdaws.rules.setup.Units;
+import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

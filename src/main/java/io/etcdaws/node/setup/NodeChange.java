@@ -1,6 +1,6 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
 import java.util.List;
 

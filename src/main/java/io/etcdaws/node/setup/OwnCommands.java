@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.Programs.Result;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SetupOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,11 +1,11 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.config.ConfigurationException;
-import io.etcdaws.config.EnvironmentFile;
 import io.etcdaws.node.StoredOptions;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.SettingChanges;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SettingChanges;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

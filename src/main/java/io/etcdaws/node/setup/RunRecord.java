@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.files.FileErrors;
-import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

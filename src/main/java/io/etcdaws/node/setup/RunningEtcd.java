@@ -1,12 +1,12 @@
 package io.etcdaws.node.setup;
 
-import static io.etcdaws.rules.setup.Layout.DATA;
+import static io.etcdaws.node.rules.setup.Layout.DATA;
 
-import io.etcdaws.model.EtcdVersion;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.Restart;
-import io.etcdaws.rules.setup.Tls;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;

@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.platform.aws.AwsFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

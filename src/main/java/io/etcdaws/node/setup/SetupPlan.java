@@ -1,11 +1,11 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.cli.Report;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.rules.setup.Restart;
-import io.etcdaws.rules.setup.SetupOptions;
-import io.etcdaws.rules.setup.Tls;
-import io.etcdaws.rules.setup.Units;
+import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.platform.cli.Report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

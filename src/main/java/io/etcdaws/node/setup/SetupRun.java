@@ -1,15 +1,15 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.cli.Misuse;
-import io.etcdaws.cli.Options;
-import io.etcdaws.cli.Session;
-import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Passwords;
-import io.etcdaws.os.ExitDelay;
-import io.etcdaws.os.Threads;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.ExitDelay;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.config.ConfigurationException;
-import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.Passwords;
 import io.etcdaws.node.Programs;
-import io.etcdaws.os.Retry;
-import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.rules.setup.Layout;
-import io.etcdaws.rules.setup.SettingsFiles;
-import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SettingsFiles;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;

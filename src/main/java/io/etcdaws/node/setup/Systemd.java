@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.Programs;
-import io.etcdaws.rules.setup.Units;
+import io.etcdaws.node.rules.setup.Units;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.etcdaws.node.setup;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.etcdaws.files.FileErrors;
+import io.etcdaws.node.rules.setup.Rollback;
 import io.etcdaws.node.setup.RunRecord.Kind;
-import io.etcdaws.rules.setup.Rollback;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

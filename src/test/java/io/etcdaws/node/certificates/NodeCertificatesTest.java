@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.StoredOptions;
-import io.etcdaws.rules.certificates.Authority;
-import io.etcdaws.rules.certificates.ClientCredentials;
-import io.etcdaws.rules.certificates.PkiFile;
-import io.etcdaws.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

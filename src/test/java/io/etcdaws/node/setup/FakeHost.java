@@ -1,12 +1,12 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.cli.Session;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs;
-import io.etcdaws.os.FakeClock;
-import io.etcdaws.rules.setup.SetupOptions;
-import io.etcdaws.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.os.FakeClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

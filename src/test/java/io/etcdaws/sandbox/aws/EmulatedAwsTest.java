@@ -3,8 +3,8 @@ package io.etcdaws.sandbox.aws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.RawHttp;
-import io.etcdaws.aws.Network;
-import io.etcdaws.aws.PekkoSdkHttpClient;
+import io.etcdaws.platform.aws.PekkoSdkHttpClient;
+import io.etcdaws.platform.http.Network;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,0 +1,65 @@
+package io.etcdaws.backup.changes;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.RecordedRevisions;
+import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the store had of one cluster when it was last read. It does not change once it is built. */
+public final class StoredHistory {
+    public static final StoredHistory NONE = new StoredHistory(Map.of(), new RecordedRevisions());
+
+    private final Map<SnapshotId, SnapshotPoint> points;
+    private final RecordedRevisions recorded;
+
+    private StoredHistory(Map<SnapshotId, SnapshotPoint> points, RecordedRevisions recorded) {
+        this.points = points;
+        this.recorded = recorded;
+    }
+
+    /** Reads only the descriptions and the names of files that are new. Blocks. */
+    public StoredHistory update(Snapshots snapshots, ClusterId cluster) throws IOException {
+        Map<SnapshotId, SnapshotPoint> listed = new HashMap<>();
+        for (SnapshotId id : snapshots.unmarked().toList()) {
+            if (id.cluster().equals(cluster)) {
+                Optional.ofNullable(points.get(id))
+                        .or(() -> snapshots
+                                .readable(id)
+                                .filter(it -> !it.isSuspect())
+                                .map(Snapshot::point))
+                        .ifPresent(point -> listed.put(id, point));
+            }
+        }
+        RecordedRevisions more = recorded.copy();
+        snapshots.changesOf(cluster).visitAfter(recorded.last(), file -> {
+            more.add(file);
+            return true;
+        });
+        return new StoredHistory(listed, more);
+    }
+
+    /** Makes the next update read all names, and so notice files that were deleted. */
+    public StoredHistory withoutFiles() {
+        return new StoredHistory(points, new RecordedRevisions());
+    }
+
+    /** With the files that a recorder has reported since, the oldest first. */
+    public Restorable restorable(List<ChangeFile> reported) {
+        long ofSnapshot = points.values().stream()
+                .mapToLong(SnapshotPoint::revision)
+                .max()
+                .orElse(0);
+        RecordedRevisions all = recorded.copy();
+        reported.forEach(file -> all.addReported(file, ofSnapshot));
+        return Restorable.of(List.copyOf(points.values()), all);
+    }
+}

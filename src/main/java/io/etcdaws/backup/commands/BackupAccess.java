@@ -1,0 +1,136 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.restore.BackupUrl;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.config.TypedTime;
+import java.io.IOException;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Opens the backup that a command reads. */
+public final class BackupAccess {
+
+    static final Option<URI> FROM = Option.of(
+            "--from",
+            "URL",
+            BackupAccess::url,
+            "Read the backup at s3://bucket/prefix/GROUP or /directory/GROUP, on any machine and without a cluster.");
+
+    static final Option<TypedTime> AS_OF = Option.of(
+            "--as-of",
+            "TIME",
+            TypedTime::parse,
+            "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
+
+    /** The observation is empty if the backup was opened without its group. */
+    record Opened(Snapshots snapshots, Optional<Observation> seen) {}
+
+    /** S3 answers there with the region of a bucket. */
+    private static final String FIRST_REGION = "us-east-1";
+
+    private final Session session;
+    private final Map<URI, SnapshotStore> stores = new HashMap<>();
+
+    private BackupAccess(Session session) {
+        this.session = session;
+    }
+
+    public static BackupAccess of(Session session) {
+        return session.shared(BackupAccess.class, BackupAccess::new);
+    }
+
+    private static URI url(String text) {
+        return SnapshotLocations.parse(text)
+                .or(() -> SnapshotLocations.parseArgument(text))
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not " + SnapshotLocations.ALLOWED));
+    }
+
+    /** The backup that {@code --from} names, or else that of this node's group. */
+    Opened open() throws CommandFailed, IOException {
+        Optional<URI> from = session.invocation().value(FROM);
+        if (from.isEmpty()) {
+            location();
+            Observation seen = observe();
+            return new Opened(ofGroup(seen).orElseThrow(), Optional.of(seen));
+        }
+        BackupUrl url = new BackupUrl(from.get(), this::store);
+        StoredGroup group = url.group();
+        if (!url.asGroup().map(StoredGroup::toString).equals(Optional.of(group.toString()))) {
+            session.terminal().errors().println(from.get() + " has one group: " + group);
+        }
+        return new Opened(group.snapshots(), Optional.empty());
+    }
+
+    /** Elsewhere than on an instance, the failure names the option that works there. */
+    Observation observe() throws CommandFailed {
+        try {
+            return ClusterAccess.of(session).observe();
+        } catch (CommandFailed e) {
+            throw session.invocation().command().usage().options().contains(FROM)
+                    ? new CommandFailed(
+                            e.exitCode(),
+                            e.getMessage()
+                                    + ". To read a backup without its group, add --from s3://bucket/prefix/GROUP")
+                    : e;
+        }
+    }
+
+    /** Empty if no location is configured. */
+    Optional<Snapshots> ofGroup(Observation seen) {
+        return session.settings()
+                .snapshots()
+                .location()
+                .map(location -> Snapshots.of(store(location), seen.group().name()));
+    }
+
+    SnapshotStore store(URI location) {
+        SnapshotStore present = presentStore(location);
+        return session.invocation()
+                .value(AS_OF)
+                .map(time -> present.versions()
+                        .orElseThrow(() -> new ConfigurationException(
+                                "--as-of requires a bucket with versioning, but " + location + " is a directory"))
+                        .asOf(time.instant()))
+                .orElse(present);
+    }
+
+    /** The configured location of snapshots. */
+    URI location() throws CommandFailed {
+        String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
+        return session.settings()
+                .snapshots()
+                .location()
+                .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
+    }
+
+    /** The group's snapshots as they are now, for a command that writes. */
+    Snapshots present(URI location, Observation seen) {
+        return Snapshots.of(presentStore(location), seen.group().name());
+    }
+
+    /** The store as it is now. Opening it requires no metadata and no group. */
+    public SnapshotStore presentStore(URI location) {
+        String region = ClusterAccess.of(session)
+                .lastSeen()
+                .map(seen -> seen.self().region())
+                .orElse(FIRST_REGION);
+        return stores.computeIfAbsent(location, it -> {
+            SnapshotStore opened = SnapshotStores.open(it, session.settings(), region, session.system());
+            session.atEnd(opened::close);
+            return opened;
+        });
+    }
+}

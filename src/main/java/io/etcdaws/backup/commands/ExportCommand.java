@@ -1,0 +1,125 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.restore.Export;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.model.Shell;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Writes any data that can be restored into a file. {@link Export} has the steps. */
+public final class ExportCommand implements Change<ExportCommand.Plan> {
+
+    private static final Pattern RESTORE =
+            Pattern.compile("etcd-aws snapshot restore (?:--yes )?('[^']*'|\\S*[^\\s.,;])");
+
+    record Plan(Export.Made made, Path file) {
+
+        Report report(String verb) {
+            return Report.of(
+                    String.join("\n", made.lines()) + "\n" + verb + " " + file + ": revision " + made.revision(),
+                    Map.of("plan", made.lines(), "file", file.toString(), "revision", made.revision()));
+        }
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "snapshot export",
+                        "Write any moment of the backup into one file, which etcdutl snapshot restore accepts.")
+                .withDetails("With a URL or a file as its source, it works on any machine that has etcd and its tools.")
+                .withArgument(SourceOptions.LABEL, "The data, as for snapshot restore.")
+                .withArgument("TARGET", "The new file. Only its owner can read it.")
+                .withOptions(
+                        SourceOptions.AT,
+                        SourceOptions.REVISION,
+                        SourceOptions.ACCEPT_LOSS,
+                        BackupAccess.AS_OF,
+                        Options.CONFIG,
+                        Options.TIMEOUT)
+                .withExample("snapshot export latest /var/tmp/etcd.db", "On a node: write the newest data.")
+                .withExample(
+                        "snapshot export s3://my-bucket/etcd/production etcd.db --at '10 minutes ago'",
+                        "On any machine: write an earlier state of a group.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+        return new EarlierBackup(session).around(ExportCommand::prepare);
+    }
+
+    private static Plan prepare(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+        Path file = target(session.invocation().arguments());
+        // Nobody is asked, so only the option accepts a loss.
+        Restore.Request request = SourceOptions.request(session, false, true);
+        session.invocation()
+                .value(SourceOptions.AT)
+                .flatMap(TypedTime::explanation)
+                .ifPresent(it -> session.say("--at " + it));
+        ScratchDirectory scratch = ScratchDirectory.in(file.resolveSibling(""));
+        session.atEnd(scratch);
+        Export export = new Export(
+                RestoreSite.of(session, true),
+                EtcdTool.find(),
+                SourceOptions.ownData(session.settings()),
+                request,
+                scratch.path());
+        try {
+            Export.Made made = export.make();
+            new EarlierBackup(session).requireLatest(request, made.data());
+            return new Plan(made, file);
+        } catch (CommandFailed e) {
+            throw new CommandFailed(e.exitCode(), withoutRestores(String.valueOf(e.getMessage()), file));
+        }
+    }
+
+    /** Somebody who wants a file must not be told to replace a cluster. */
+    static String withoutRestores(String advice, Path file) {
+        return RESTORE.matcher(advice)
+                .replaceAll("etcd-aws snapshot export $1 " + Matcher.quoteReplacement(Shell.quote(file.toString())));
+    }
+
+    private static Path target(List<String> arguments) throws Misuse, IOException {
+        if (arguments.size() < 2) {
+            throw new Misuse("name the data to export, and then a new file");
+        }
+        String name = arguments.get(1);
+        if (name.isBlank() || name.equals("-") || SnapshotLocations.isUrl(name)) {
+            throw new Misuse("cannot export to '" + name + "': name a new file");
+        }
+        Path file = SaveCommand.newFile(Path.of(name).toAbsolutePath());
+        Path directory = file.resolveSibling("");
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new IOException(directory + " is not a directory that the user " + System.getProperty("user.name")
+                    + " can write to. Choose another one, such as /var/tmp");
+        }
+        return file;
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return plan.report("would export");
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws IOException {
+        plan.made().moveTo(SaveCommand.newFile(plan.file()));
+        return plan.report("exported");
+    }
+}

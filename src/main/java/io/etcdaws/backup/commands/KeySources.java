@@ -1,0 +1,95 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.undo.Backup;
+import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.etcd.client.GrpcKeySpace;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Where {@code history} and {@code undo} find keys.
+ *
+ * @param etcd empty if no cluster has quorum
+ * @param backup of the cluster that serves, or else of the one with the newest snapshot
+ * @param peers what they have answered, for people
+ */
+record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scratch, List<String> peers) {
+    static KeySources open(Session session) throws CommandFailed, CredentialsException, IOException {
+        BackupAccess stored = BackupAccess.of(session);
+        if (session.invocation().has(BackupAccess.FROM)) {
+            return new KeySources(
+                    Optional.empty(), Optional.of(newestIn(stored.open().snapshots())), scratch(session), List.of());
+        }
+        ClusterAccess access = ClusterAccess.of(session);
+        Observation seen = stored.observe();
+        Optional<ClusterId> serving = seen.clusters().serving();
+        HttpEtcdClient client = access.client();
+        Optional<KeySpace> etcd = serving.flatMap(
+                cluster -> voter(seen, cluster).map(it -> new GrpcKeySpace(client, access.endpoint(it), cluster)));
+        Optional<Snapshots> snapshots = stored.ofGroup(seen);
+        Optional<ClusterId> cluster = serving.isEmpty() && snapshots.isPresent()
+                ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
+                : serving;
+        Optional<Backup> backup = snapshots.flatMap(all -> cluster.map(it -> new Backup(all, it)));
+        if (etcd.isEmpty() && backup.isEmpty()) {
+            throw noCluster(Describe.peers(seen));
+        }
+        return new KeySources(etcd, backup, scratch(session), Describe.peers(seen));
+    }
+
+    private static Backup newestIn(Snapshots snapshots) throws IOException, CommandFailed {
+        return snapshots
+                .newest(Instant.now())
+                .map(id -> new Backup(snapshots, id.cluster()))
+                .orElseThrow(() -> new CommandFailed(
+                        ExitCode.REFUSED,
+                        snapshots + " has no good snapshot; see etcd-aws snapshot list with the same --from"));
+    }
+
+    private static Scratch scratch(Session session) throws IOException {
+        Scratch scratch = new Scratch(ScratchDirectory.ON_DISK);
+        session.atEnd(scratch);
+        return scratch;
+    }
+
+    /** A healthy one, if possible this node's. */
+    static Optional<Address> voter(Observation seen, ClusterId cluster) {
+        return seen.peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof PeerState.Serving it
+                        && it.cluster().equals(cluster)
+                        && it.healthy()
+                        && !it.learner())
+                .map(Map.Entry::getKey)
+                .max(Comparator.comparing(seen.self().address()::equals));
+    }
+
+    KeySpace requireEtcd() throws CommandFailed {
+        return etcd.orElseThrow(() -> noCluster(peers));
+    }
+
+    private static CommandFailed noCluster(List<String> peers) {
+        return new CommandFailed(
+                ExitCode.REFUSED,
+                "found no cluster with a quorum to read the keys from: " + String.join("; ", peers)
+                        + ". etcd-aws doctor says what to do");
+    }
+}

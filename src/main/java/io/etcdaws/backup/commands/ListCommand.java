@@ -1,0 +1,80 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.Catalog;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.Query;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Lists the snapshots. */
+public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodicMode) implements Query {
+    @Override
+    public Usage usage() {
+        return Usage.of("snapshot list", "List the group's snapshots, the newest first.")
+                .withDetails(
+                        "The text ends with a line for each cluster that has recorded changes: the spans in which any moment"
+                                + " can be restored, and how far the backup is behind.")
+                .withOptions(
+                        BackupAccess.FROM,
+                        Options.OUTPUT.describedAs(
+                                "text (default), json for an array, or json-stream for one object after the other."),
+                        BackupAccess.AS_OF,
+                        Options.CONFIG,
+                        Options.TIMEOUT)
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("snapshot list --output json", "Print the descriptions for a program.")
+                .withExample("snapshot list --from s3://my-bucket/etcd/production", "List them on any machine.");
+    }
+
+    @Override
+    public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+        return new EarlierBackup(session).around(this::list);
+    }
+
+    private Report list(Session session) throws CommandFailed, IOException, CredentialsException {
+        BackupAccess.Opened backup = BackupAccess.of(session).open();
+        Snapshots snapshots = backup.snapshots();
+        Catalog catalog = snapshots.catalog();
+        List<String> lines = new ArrayList<>(
+                catalog.readable().stream().map(Snapshot::summary).toList());
+        if (session.invocation().output() == OutputFormat.TEXT) {
+            RecordingFacts facts = new RecordingFacts(
+                    session.settings(),
+                    ClusterAccess.of(session),
+                    backup.seen(),
+                    () -> periodicMode.apply(session.settings()));
+            for (ClusterId id : catalog.clusters()) {
+                describeChanges(facts, snapshots, id).ifPresent(it -> lines.add("changes of " + id + ": " + it));
+            }
+        }
+        Report report = Report.of(
+                lines, catalog.readable().stream().map(Snapshot::toJsonTree).toList());
+        return catalog.problem().map(report::failing).orElse(report);
+    }
+
+    /** Changes that cannot be listed must not hide the snapshots. */
+    private static Optional<String> describeChanges(RecordingFacts facts, Snapshots snapshots, ClusterId cluster)
+            throws CredentialsException {
+        try {
+            return facts.of(snapshots, cluster).map(RecordingHealth::summary);
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.snapshot.Pruning;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.Settings.ChangesPart;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Deletes old snapshots. */
+public final class PruneCommand implements Change<PruneCommand.Plan> {
+    record Plan(Pruning pruning, List<Pruning.Changes> changes) {}
+
+    private record Unneeded(List<String> unneeded, List<Pruning.Changes> unneededChanges) {}
+
+    private record Deleted(List<String> deleted, List<Pruning.Changes> deletedChanges) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "snapshot prune",
+                        "Delete the group's snapshots that are no longer needed: all but those of the last"
+                                + " 24 hours, one a day for 7 days, one a week for 4 weeks, and the newest three.")
+                .withDetails(
+                        "Also deletes the recorded changes that are older than changes.retention. The snapshots of that"
+                                + " time stay, and the last one before it.")
+                .withOptions(Options.CONFIG, Options.TIMEOUT)
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("snapshot prune --dry-run", "List what would be deleted.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed, IOException {
+        Duration retention = session.settings()
+                .changes()
+                .retention()
+                .orElseThrow(() -> new ConfigurationException(ChangesPart.NO_PRUNING));
+        ClusterAccess cluster = ClusterAccess.of(session);
+        Snapshots snapshots =
+                BackupAccess.of(session).present(BackupAccess.of(session).location(), cluster.observe());
+        Pruning pruning = new Pruning(snapshots, retention, snapshots.now());
+        return new Plan(pruning, pruning.unneededChanges());
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        List<String> ids = plan.pruning().unneededSnapshots().stream()
+                .map(SnapshotId::toString)
+                .toList();
+        List<String> lines = Stream.concat(
+                        plan.changes().stream().map(Pruning.Changes::toString),
+                        plan.pruning().unneededSnapshots().stream().map(plan.pruning()::describe))
+                .map(it -> "would delete " + it)
+                .toList();
+        Report report = Report.of(lines, new Unneeded(ids, plan.changes()));
+        return plan.pruning().problem().map(report::failing).orElse(report);
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) {
+        Deleted done = new Deleted(new ArrayList<>(), new ArrayList<>());
+        try {
+            plan.pruning()
+                    .delete(
+                            id -> {
+                                done.deleted().add(id.toString());
+                                session.say("deleted " + plan.pruning().describe(id));
+                            },
+                            changes -> {
+                                done.deletedChanges().add(changes);
+                                session.say("deleted " + changes);
+                            });
+            return Report.of("", done);
+        } catch (IOException e) {
+            return Report.of("", done).failing(e);
+        }
+    }
+}

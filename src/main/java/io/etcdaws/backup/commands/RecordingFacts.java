@@ -1,0 +1,92 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.changes.StoredHistory;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.HttpChangeSource;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds out for a command how far the backup of a cluster is behind, and what can be restored. Without an observation, it only asks the store. */
+public record RecordingFacts(
+        Settings settings,
+        ClusterAccess access,
+        Optional<Observation> seen,
+        Supplier<Optional<RecordingHealth>> ofPeriodicMode) {
+
+    /** Empty if the cluster has no recorded changes, and this node does not try to record any. */
+    public Optional<RecordingHealth> of(Snapshots snapshots, ClusterId cluster)
+            throws IOException, CredentialsException {
+        return read(snapshots, cluster, true);
+    }
+
+    /** The same, but it does not list the changes if periodic mode knows that the latest can be restored. */
+    public Optional<RecordingHealth> briefly(Snapshots snapshots, ClusterId cluster)
+            throws IOException, CredentialsException {
+        return read(snapshots, cluster, false);
+    }
+
+    private Optional<RecordingHealth> read(Snapshots snapshots, ClusterId cluster, boolean lists)
+            throws IOException, CredentialsException {
+        Optional<Duration> interval = settings.changes().interval();
+        boolean recordable = interval.isPresent()
+                && settings.policy().role() == Policy.Role.MEMBER
+                && seen.isPresent()
+                && seen.get().ownEtcd() instanceof Serving own
+                && own.cluster().equals(cluster);
+        Optional<RecordingHealth> told = recordable ? ofPeriodicMode.get() : Optional.empty();
+        // Before the listing, so that later changes do not count as missing.
+        OptionalLong ofMember =
+                interval.isPresent() && told.isEmpty() ? revisionOfMember(cluster) : OptionalLong.empty();
+        if (told.isEmpty() && !snapshots.changesOf(cluster).exist()) {
+            return Optional.empty();
+        }
+        if (!lists && told.flatMap(RecordingHealth::restorable).isPresent()) {
+            return told;
+        }
+        Restorable restorable = StoredHistory.NONE
+                .update(snapshots, cluster)
+                .restorable(List.of())
+                .withSuspect(snapshots.changesOf(cluster).suspectBetween(0, Long.MAX_VALUE));
+        Duration every = interval.orElse(Duration.ZERO);
+        return Optional.of(
+                told.map(it -> new RecordingHealth(every, it.behind(), it.failure(), Optional.of(restorable)))
+                        .orElseGet(() -> RecordingHealth.estimate(every, restorable, ofMember, Instant.now())));
+    }
+
+    /** Of this node's member, or else of another one. */
+    private OptionalLong revisionOfMember(ClusterId cluster) throws CredentialsException {
+        Optional<Address> address =
+                seen.flatMap(it -> Stream.concat(Stream.of(it.self().address()), it.peers().keySet().stream())
+                        .filter(peer -> it.peers().get(peer) instanceof Serving serving
+                                && serving.cluster().equals(cluster))
+                        .findFirst());
+        if (address.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        try {
+            Endpoint member = access.endpoint(address.get());
+            return OptionalLong.of(
+                    new HttpChangeSource(access.client(), member).position().revision());
+        } catch (EtcdException e) {
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/** Saves a snapshot of this node's etcd. */
+public final class SaveCommand implements Change<SaveCommand.Plan> {
+    private static final Option<Boolean> IF_UPGRADING = Option.flag(
+            "--if-upgrading", "Save only during an upgrade, when this node runs a newer etcd than another member.");
+
+    sealed interface Plan {}
+
+    private record Skip() implements Plan {}
+
+    private record ToFile(Path file, Observation seen) implements Plan {}
+
+    private record ToStore(URI location, Observation seen, boolean agrees) implements Plan {}
+
+    private record SavedFile(boolean saved, String file, long revision) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of("snapshot save", "Save a snapshot of this node's etcd now.")
+                .withArgument(
+                        "FILE|URL",
+                        "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
+                .withOptions(IF_UPGRADING, Options.CONFIG, Options.TIMEOUT)
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("snapshot save", "Save to the configured location.")
+                .withExample("snapshot save /var/tmp/etcd.db", "Save a file that etcdutl can restore.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed, IOException, Misuse, CredentialsException {
+        Optional<String> target = session.invocation().argument();
+        Optional<URI> location = target.flatMap(SnapshotLocations::parseArgument);
+        Optional<String> file = target.filter(text -> location.isEmpty());
+        if (file.filter(text -> text.isBlank() || text.equals("-") || SnapshotLocations.isUrl(text))
+                .isPresent()) {
+            throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
+        }
+        ClusterAccess cluster = ClusterAccess.of(session);
+        if (session.invocation().has(IF_UPGRADING) && !SnapshotTurn.mayBeUpgrading(cluster.observe())) {
+            return new Skip();
+        }
+        if (file.isPresent()) {
+            return new ToFile(newFile(Path.of(file.get())), cluster.observe());
+        }
+        URI store =
+                location.isPresent() ? location.get() : BackupAccess.of(session).location();
+        Observation seen = cluster.observe();
+        return new ToStore(store, seen, compare(seen, cluster));
+    }
+
+    /** Returns whether this node's member agrees with a majority, and fails if it differs. */
+    private static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailed, CredentialsException {
+        Optional<ClusterView> view = SeenCluster.in(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
+        Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownMember(seen, it));
+        if (own.isEmpty()) {
+            return false;
+        }
+        Comparison comparison = cluster.comparer().untilMajority(seen, view.orElseThrow());
+        if (comparison.differing().contains(own.get())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    comparison.condition().orElseThrow().message()
+                            + ", so it is no backup. Run this on another node. To keep this data, name a file");
+        }
+        return comparison.majority().contains(own.get());
+    }
+
+    static Path newFile(Path file) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(file + " exists; name a new file");
+        }
+        return file;
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        if (plan instanceof ToFile to) {
+            return wouldSave(to.file().toAbsolutePath().toString(), to.seen());
+        }
+        return plan instanceof ToStore to
+                ? wouldSave(to.location().toString(), to.seen())
+                : Report.of("no snapshot is needed: no other member has an older etcd", Map.of("saved", false));
+    }
+
+    private static Report wouldSave(String target, Observation seen) {
+        String member = seen.self().id().toString();
+        return Report.of(
+                "would save a snapshot of the etcd on " + member + " to " + target,
+                Map.of("from", member, "to", target));
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
+        if (plan instanceof ToFile to) {
+            return save(to, ClusterAccess.of(session));
+        }
+        return plan instanceof ToStore to ? save(to, session) : describe(plan);
+    }
+
+    private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
+        Path file = plan.file();
+        try (MemberSnapshot member = cluster.snapshot(plan.seen().self().address())) {
+            Snapshots.saveFile(member, file);
+            return Report.of(
+                    "saved " + file + ": revision " + member.revision(),
+                    new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "cannot write " + file.toAbsolutePath() + ": the user " + System.getProperty("user.name")
+                            + " has no permission. Choose another directory, such as /var/tmp",
+                    e);
+        }
+    }
+
+    private static Report save(ToStore plan, Session session) throws IOException, CredentialsException {
+        Snapshots snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
+        Instant now = snapshots.now();
+        Provenance provenance = Provenance.agreed(Optional.of(now).filter(it -> plan.agrees()));
+        return snapshots
+                .from(provenance)
+                .saveFrom(
+                        () -> ClusterAccess.of(session)
+                                .snapshot(plan.seen().self().address()),
+                        now,
+                        now)
+                .map(it -> Report.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
+                .orElseGet(() -> Report.of("another node has saved a snapshot in this second", Map.of("saved", false)));
+    }
+}

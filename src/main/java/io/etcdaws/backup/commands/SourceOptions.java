@@ -1,0 +1,88 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.config.TypedRevision;
+import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.datadir.EtcdData;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** How {@code restore} and {@code export} name their data. */
+final class SourceOptions {
+
+    static final String LABEL = "latest|ID|FILE|URL|-";
+
+    static final Option<TypedTime> AT = Option.of(
+            "--at",
+            "TIME",
+            TypedTime::parse,
+            "With latest or a group's URL: the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
+    static final Option<Long> REVISION = Option.of(
+            "--revision", "N", TypedRevision::parse, "With latest or a group's URL: the state at this revision.");
+    static final Option<Boolean> ACCEPT_LOSS = Option.flag(
+            DataChoice.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
+
+    private SourceOptions() {}
+
+    static Restore.Request request(Session session, boolean replace, boolean confirmed) throws Misuse {
+        Invocation invocation = session.invocation();
+        String source = invocation
+                .argument()
+                .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
+        Optional<URI> location = SnapshotLocations.parseArgument(source);
+        if (location.isEmpty() && SnapshotLocations.isUrl(source)) {
+            throw new Misuse("cannot restore from '" + source
+                    + "', which is neither s3://bucket/path nor file:///path. Download the file first");
+        }
+        Moment until = moment(invocation);
+        if (!until.isLatest() && !source.equals(Restore.Request.LATEST) && location.isEmpty()) {
+            List<String> arguments = new ArrayList<>(invocation.arguments());
+            arguments.set(0, Restore.Request.LATEST);
+            throw new Misuse((invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '"
+                    + source + "' already names the data. For this group's data at that moment, run: "
+                    + invocation.repeatedWith(arguments));
+        }
+        return new Restore.Request(
+                source,
+                location,
+                until,
+                invocation.value(BackupAccess.AS_OF).map(TypedTime::instant),
+                replace,
+                invocation.has(ACCEPT_LOSS),
+                confirmed,
+                session.settings().reconcile().timeout());
+    }
+
+    private static Moment moment(Invocation invocation) throws Misuse {
+        if (invocation.has(AT) && invocation.has(REVISION)) {
+            throw new Misuse("give either --at or --revision");
+        }
+        return invocation
+                .value(AT)
+                .map(time -> Moment.at(time.instant()))
+                .or(() -> invocation.value(REVISION).map(Moment::atRevision))
+                .orElse(Moment.LATEST);
+    }
+
+    static Restore.Target ownData(Settings settings) {
+        Path directory = settings.dataDirectory().path();
+        return new Restore.Target(
+                directory,
+                new EtcdData(
+                        directory,
+                        EtcdData.Origin.SETTING,
+                        settings.dataDirectory().log()),
+                settings.policy());
+    }
+}

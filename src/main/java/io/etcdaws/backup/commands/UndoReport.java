@@ -1,0 +1,166 @@
+package io.etcdaws.backup.commands;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.etcdaws.backup.rules.undo.Escapes;
+import io.etcdaws.backup.rules.undo.Treatment;
+import io.etcdaws.backup.undo.Difference;
+import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Report;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What {@code undo} prints.
+ *
+ * @param present etcd's revision when the plan was made
+ */
+record UndoReport(Difference difference, long present) {
+    Report ofPlan() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Back to revision " + difference.request().revision() + ", read from " + difference.source()
+                + ". etcd is at revision " + present + ".");
+        for (Treatment treatment : Treatment.values()) {
+            long count = difference.count(treatment);
+            if (count > 0) {
+                lines.add(heading(treatment, count) + ":");
+                difference.listed(treatment).forEach(it -> list(it, lines));
+                addRest(count - difference.listed(treatment).size(), lines);
+            }
+        }
+        lines.add(keys(difference.writeCount()) + " to change, " + difference.sameCount() + " already as then.");
+        if (difference.writeCount() > 0) {
+            lines.add("To undo this undo, run: " + difference.wayBack(present));
+        }
+        if (difference.sameCount() == 0 && Stream.of(Treatment.values()).allMatch(it -> difference.count(it) == 0)) {
+            Difference.Request request = difference.request();
+            request.selection()
+                    .keyAsPrefix()
+                    .ifPresent(all ->
+                            lines.add("No key has exactly this name, then or now. For all that begin like it, run: "
+                                    + all.undoCommand(request.revision(), request.deletesNew()) + " --dry-run"));
+        }
+        return Report.of(lines, json());
+    }
+
+    private static String heading(Treatment treatment, long count) {
+        return switch (treatment) {
+            case BRING_BACK -> "Bring back " + keys(count) + ", deleted since";
+            case REVERT -> "Revert " + keys(count) + ", changed since";
+            case DELETE -> "Delete " + keys(count) + ", created since";
+            case KEEP_NEW -> "Keep " + keys(count) + ", created since (--delete-new deletes such keys)";
+            case KEEP_LEASED -> "Leave " + keys(count) + " with a lease alone";
+            case KEEP_LOCK -> "Leave the membership lock of etcd-aws alone";
+        };
+    }
+
+    private static String field(Treatment treatment) {
+        return switch (treatment) {
+            case BRING_BACK -> "bringBack";
+            case REVERT -> "revert";
+            case DELETE -> "delete";
+            case KEEP_NEW -> "keepNew";
+            case KEEP_LEASED -> "keepLeased";
+            case KEEP_LOCK -> "keepLock";
+        };
+    }
+
+    private static void list(Difference.Listed entry, List<String> lines) {
+        lines.add("  " + entry.key().quoted());
+        entry.now().ifPresent(it -> lines.add("    now:  " + it));
+        entry.then().ifPresent(it -> lines.add("    then: " + it));
+    }
+
+    private static void addRest(long count, List<String> lines) {
+        if (count > 0) {
+            lines.add("  and " + count + " more");
+        }
+    }
+
+    static String keys(long count) {
+        return count + (count == 1 ? " key" : " keys");
+    }
+
+    private JsonObject json() {
+        JsonObject json = new JsonObject();
+        json.addProperty("revision", difference.request().revision());
+        json.addProperty("source", difference.source());
+        json.addProperty("same", difference.sameCount());
+        for (Treatment treatment : Treatment.values()) {
+            json.add(field(treatment), group(difference.count(treatment), difference.listed(treatment).stream()));
+        }
+        return json;
+    }
+
+    static JsonObject group(long count, Stream<Difference.Listed> listed) {
+        JsonArray keys = new JsonArray();
+        listed.forEach(entry -> {
+            JsonObject key = new JsonObject();
+            key.addProperty("key", Escapes.inAscii(entry.key().toString()));
+            entry.now().ifPresent(it -> key.addProperty("now", Escapes.inAscii(it)));
+            entry.then().ifPresent(it -> key.addProperty("then", Escapes.inAscii(it)));
+            keys.add(key);
+        });
+        JsonObject group = new JsonObject();
+        group.addProperty("count", count);
+        group.add("keys", keys);
+        return group;
+    }
+
+    Report ofResult(Undo undo) {
+        List<String> lines = new ArrayList<>();
+        JsonObject json = json();
+        json.addProperty("written", undo.written());
+        json.add("changedMeanwhile", skipped(undo.changed(), "changed by somebody meanwhile", lines));
+        json.add("tooLarge", skipped(undo.tooLarge(), "too large for etcd's --max-request-bytes", lines));
+        lines.add(undo.written() == 0 ? "No key was put back." : "Put back " + keys(undo.written()) + ".");
+        undo.revisionBefore().ifPresent(revision -> {
+            json.addProperty("wayBack", Escapes.inAscii(difference.wayBack(revision)));
+            if (revision != present) {
+                lines.add("To undo this undo, run: " + difference.wayBack(revision));
+            }
+        });
+        long skipped = undo.changed().count() + undo.tooLarge().count();
+        Report report = Report.of(lines, json);
+        return skipped == 0
+                ? report
+                : report.failing(
+                        ExitCode.REFUSED,
+                        "did not put back " + keys(skipped) + ". To see the difference that is left, run: " + again()
+                                + " --dry-run");
+    }
+
+    private static JsonObject skipped(Undo.Skipped skipped, String why, List<String> lines) {
+        if (skipped.count() > 0) {
+            lines.add("Left " + keys(skipped.count()) + " alone, " + why + ":");
+            skipped.first().forEach(key -> lines.add("  " + key.quoted()));
+            addRest(skipped.count() - skipped.first().size(), lines);
+        }
+        return group(
+                skipped.count(),
+                skipped.first().stream().map(key -> new Difference.Listed(key, Optional.empty(), Optional.empty())));
+    }
+
+    Report ofInterruption(Undo undo, ExitCode code, Exception why) {
+        return Report.of("", ofResult(undo).json())
+                .failing(
+                        code,
+                        "stopped after at least " + undo.written() + " of " + keys(difference.writeCount()) + ": "
+                                + why.getMessage() + ". To go on, run: " + again());
+    }
+
+    /** The way back that a second run prints would leave out the keys of this one. */
+    String ofSignal() {
+        return "Interrupted. Some keys may be put back already. To go on, run: " + again()
+                + "\nTo undo this undo, also after you have gone on, run: " + difference.wayBack(present);
+    }
+
+    /** With the revision, because "10 minutes ago" is another moment by then. */
+    private String again() {
+        Difference.Request request = difference.request();
+        return request.selection().undoCommand(request.revision(), request.deletesNew());
+    }
+}

@@ -1,0 +1,92 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.drill.LocalDrill;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs a drill. If it compares with the cluster, it notes the result in the store. */
+public final class VerifyCommand implements Change<VerifyCommand.Plan> {
+    record Plan(Snapshot snapshot, Snapshots snapshots, Optional<Observation> seen) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "snapshot verify",
+                        "Prove that a snapshot can be restored: start etcd with it on this machine, isolated from the"
+                                + " cluster, and compare its keys with the cluster's.")
+                .withArgument("ID", "A snapshot's id, as listed. Default: the newest.")
+                .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("snapshot verify", "Test the newest snapshot.")
+                .withExample(
+                        "snapshot verify --from s3://my-bucket/etcd/production",
+                        "Test it on any machine, without comparing it with the cluster.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+        return new EarlierBackup(session).around(VerifyCommand::choose);
+    }
+
+    private static Plan choose(Session session) throws CommandFailed, IOException {
+        BackupAccess.Opened backup = BackupAccess.of(session).open();
+        return new Plan(
+                find(backup.snapshots(), session.invocation().argument()),
+                backup.snapshots(),
+                backup.seen().filter(any -> !session.invocation().has(BackupAccess.AS_OF)));
+    }
+
+    /** The snapshot of that name, or the newest. */
+    private static Snapshot find(Snapshots snapshots, Optional<String> name) throws IOException, CommandFailed {
+        Optional<SnapshotId> id = name.isPresent()
+                ? SnapshotId.parse(name.get())
+                : snapshots.list().stream().findFirst();
+        Optional<Snapshot> found = id.isPresent() ? snapshots.find(id.get()) : Optional.empty();
+        return found.orElseThrow(() -> new CommandFailed(
+                ExitCode.CONFIGURATION,
+                name.map(text -> "there is no snapshot " + text + "; see etcd-aws snapshot list")
+                        .orElse("there is no snapshot yet; save one with etcd-aws snapshot save")));
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return Report.of(
+                "would verify " + plan.snapshot().summary(),
+                Map.of("snapshot", plan.snapshot().toJsonTree()));
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws IOException, CredentialsException, CommandFailed {
+        ClusterAccess cluster = ClusterAccess.of(session);
+        LocalDrill drill = new LocalDrill(
+                cluster.client(),
+                cluster::endpoint,
+                session.settings().dataDirectory().path());
+        try {
+            String finding = session.progress("Verifying " + plan.snapshot().point())
+                    .during(() -> plan.seen().isPresent()
+                            ? plan.snapshots()
+                                    .drill(plan.snapshot(), drill, plan.seen().get())
+                            : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
+            return Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+        } catch (Drill.Skipped e) {
+            throw new CommandFailed(ExitCode.REFUSED, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.etcdaws.backup.drill;
+
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Restores a snapshot in a scratch directory, starts etcd with it on the loopback interface, and compares its keys with those of
+ * the other members. It then replays recorded changes. Leaves nothing behind.
+ *
+ * @param endpoint where the member at an address is asked
+ */
+public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint, Path dataDirectory)
+        implements Drill {
+
+    @Override
+    public String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped {
+        return run(snapshots, snapshot, Optional.of(seen));
+    }
+
+    /** The same without the comparison. The checksum and the recorded hash are still checked. */
+    public String withoutCluster(Snapshots snapshots, Snapshot snapshot) throws IOException, Skipped {
+        return run(snapshots, snapshot, Optional.empty());
+    }
+
+    private String run(Snapshots snapshots, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
+        // Before the download, which may take long.
+        Replay replay = Replay.withInstalledEtcd(tool(), client);
+        for (Path used : List.of(ScratchDirectory.ON_DISK, dataDirectory)) {
+            ScratchDirectory.deleteAbandoned(used);
+        }
+        DrillPlace place = DrillPlace.find(snapshot.size(), ScratchDirectory.ON_DISK, dataDirectory);
+        ScratchEtcd.requireMemory(snapshot.size());
+        try (ScratchDirectory scratch = ScratchDirectory.in(place.directory())) {
+            Instant start = Instant.now();
+            // Asked first: the cluster may delete this part of its history at any time.
+            Optional<LiveHashes> live =
+                    seen.map(it -> new LiveHashes(new Comparer(client, endpoint), it, snapshot, snapshot.revision()));
+            Path directory = scratch.path();
+            Path file = directory.resolve("snapshot.db");
+            try (InputStream data = snapshots.open(snapshot)) {
+                Files.copy(data, file);
+            }
+            Path data = directory.resolve("data");
+            replay.tool()
+                    .restoreToCompare(file, data, new EtcdTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
+            String report = check(data, snapshot, live, start);
+            Files.delete(file);
+            ScratchDirectory.deleteTree(data);
+            ReplayDrill changes = new ReplayDrill(replay, snapshots, place, directory);
+            return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
+        } finally {
+            AtExit.cancelIfBegun();
+        }
+    }
+
+    private String check(Path data, Snapshot snapshot, Optional<LiveHashes> live, Instant start)
+            throws IOException, Skipped {
+        ScratchEtcd etcd = new ScratchEtcd(client);
+        if (live.isPresent()) {
+            return live.get().confirm(etcd.hash(data, snapshot.revision()), restored(snapshot, start));
+        }
+        etcd.serve(data);
+        return restored(snapshot, start) + ", and etcd serves it. Its keys were not compared with a running cluster";
+    }
+
+    private static String restored(Snapshot snapshot, Instant start) {
+        return "snapshot " + snapshot.point() + " was restored in "
+                + Describe.duration(Duration.between(start, Instant.now()));
+    }
+
+    private EtcdTool tool() throws Skipped {
+        try {
+            return EtcdTool.find();
+        } catch (CommandFailed e) {
+            throw new Skipped(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.jobs.Job;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A job whose state is about the store. It begins anew with another store, or when the recording is switched on or off. */
+interface BackupJob<S> extends Job<S> {
+    /** For listing the store, and for small files. */
+    Duration STORE_DEADLINE = Duration.ofMinutes(10);
+
+    long SLOWEST_BYTES_PER_SECOND = 250_000;
+
+    BackupParts parts();
+
+    /** How often a snapshot is saved. */
+    default Duration interval() {
+        return parts().settings().snapshots().interval();
+    }
+
+    /** How often the changes are saved; empty if they are not recorded. */
+    default Optional<Duration> changesInterval() {
+        return parts().settings()
+                .snapshots()
+                .location()
+                .flatMap(any -> parts().settings().changes().interval());
+    }
+
+    /** For work that copies the whole database. */
+    static Duration copyDeadline(Observation seen) {
+        long size = seen.peers(PeerState.Serving.class)
+                .mapToLong(it -> it.database().size())
+                .max()
+                .orElse(0);
+        return STORE_DEADLINE.plusSeconds(size / SLOWEST_BYTES_PER_SECOND);
+    }
+
+    @Override
+    default Duration retryAfter() {
+        return interval().dividedBy(10);
+    }
+
+    @Override
+    default S reloaded(S state, Settings before) {
+        Settings now = parts().settings();
+        boolean same = now.snapshots().location().equals(before.snapshots().location())
+                && now.snapshots().endpoint().equals(before.snapshots().endpoint())
+                && now.changes().interval().isPresent()
+                        == before.changes().interval().isPresent();
+        return same ? state : initial();
+    }
+}

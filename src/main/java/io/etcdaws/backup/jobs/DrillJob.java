@@ -1,0 +1,194 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.jobs.JobFailure;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries a restore once a week, on whichever node saves a snapshot then: so the cluster still has the history to compare with. After each
+ * listing of the snapshots, it reads how the last drill of any node has ended.
+ *
+ * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
+ * first in the {@link SnapshotTurn} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
+ */
+public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(DrillJob.class);
+
+    private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofDays(1);
+    private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration FOR_THE_REPLAY = Duration.ofMinutes(30);
+
+    /**
+     * The state.
+     *
+     * @param handled the last snapshot of this node that was drilled, or needed no drill
+     * @param repeat present while the store has no good drill
+     */
+    public record State(
+            SnapshotListing listing,
+            Optional<Snapshot> handled,
+            Instant nextAttempt,
+            Optional<String> failure,
+            Optional<Skip> skip,
+            Optional<Repeat> repeat) {
+        Optional<Instant> askedForSnapshotAt() {
+            return repeat.flatMap(Repeat::askedForSnapshotAt);
+        }
+    }
+
+    /** When the first drill is tried again. The pause doubles each time. */
+    record Repeat(Instant since, Duration pause, Optional<Instant> askedForSnapshotAt) {
+        Repeat next(Instant now, boolean asksForSnapshot) {
+            return new Repeat(
+                    now,
+                    Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
+                    Optional.of(now).filter(any -> asksForSnapshot));
+        }
+    }
+
+    /**
+     * The last drill of this node was skipped.
+     *
+     * @param drilled the last good drill at that time. Another one, of any node, ends the condition
+     * @param lasts whether it is unlikely to pass by itself
+     */
+    record Skip(String why, Optional<SnapshotId> drilled, boolean lasts) {}
+
+    @Override
+    public State initial() {
+        return new State(
+                SnapshotListing.NONE,
+                Optional.empty(),
+                Instant.MIN,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof SnapshotJob.State;
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return occasion.stateOf(SnapshotJob.State.class)
+                .filter(it -> !it.missing()
+                        && (!it.listing().equals(state.listing())
+                                || (it.problem().isEmpty() && isRepeatDue(state, occasion))))
+                .map(it -> new Work<>(
+                        BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY),
+                        () -> check(state, it, occasion)));
+    }
+
+    /** The other nodes only look whether their condition has ended. */
+    private boolean isRepeatDue(State state, Occasion occasion) {
+        return occasion.fresh()
+                && state.repeat()
+                        .filter(it -> occasion.hasReached(it.since().plus(it.pause())))
+                        .isPresent()
+                && (isFirst(occasion) || !conditions(state).isEmpty());
+    }
+
+    private static boolean isFirst(Occasion occasion) {
+        SnapshotTurn turn = SnapshotTurn.of(occasion.seen(), occasion.agreement());
+        return turn.eligible() && turn.rank() == 0;
+    }
+
+    private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
+        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+        Optional<SnapshotId> drilled = snapshots.lastDrilled();
+        Optional<Snapshot> chosen = latest.saved()
+                .filter(it -> !latest.saved().equals(before.handled())
+                        && occasion.hasReached(before.nextAttempt())
+                        && !isRecent(drilled, it.takenAt()));
+        Instant next = chosen.isPresent() ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
+        boolean repeats = chosen.isEmpty() && isRepeatDue(before, occasion);
+        if (repeats && drilled.isEmpty() && isFirst(occasion)) {
+            ClusterId cluster =
+                    SeenCluster.in(occasion.seen()).orElseThrow().view().id();
+            chosen = snapshots
+                    .newest(cluster, occasion.wallClock().plus(latest.listing().ahead()))
+                    .flatMap(snapshots::readable);
+        }
+        Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
+        Optional<String> own = Optional.empty();
+        boolean asks = false;
+        if (chosen.isPresent()) {
+            try {
+                own = drill(snapshots, chosen.get(), occasion.seen());
+                skip = Optional.empty();
+            } catch (Drill.Skipped e) {
+                log.info(
+                        "the drill has not proven snapshot {}: {}", chosen.get().id(), e.getMessage());
+                asks = repeats && e instanceof Drill.NotCompared;
+                boolean lasts = skip.isPresent() || !(e instanceof Drill.NotCompared);
+                skip = asks ? skip : Optional.of(new Skip(String.valueOf(e.getMessage()), drilled, lasts));
+            }
+        }
+        Optional<Repeat> repeat = Optional.empty();
+        if (drilled.isEmpty() && snapshots.lastDrilled().isEmpty()) {
+            Instant now = parts.clock().instant();
+            Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
+            repeat = Optional.of(
+                    repeats ? planned.next(now, asks) : new Repeat(planned.since(), planned.pause(), Optional.empty()));
+        }
+        Optional<String> noted = snapshots.failedDrill();
+        State after = new State(
+                latest.listing(),
+                latest.saved(),
+                asks ? Instant.MIN : next,
+                noted.isPresent() ? noted : own,
+                skip,
+                repeat);
+        return state -> after;
+    }
+
+    private static boolean isRecent(Optional<SnapshotId> drilled, Instant now) {
+        return drilled.filter(last ->
+                        !last.at().isAfter(now) && now.isBefore(last.at().plus(BETWEEN_DRILLS)))
+                .isPresent();
+    }
+
+    /** Returns why it has failed. */
+    private Optional<String> drill(Snapshots snapshots, Snapshot snapshot, Observation seen) throws Drill.Skipped {
+        try {
+            log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
+
+        } catch (IOException | RuntimeException e) {
+            log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
+            return Optional.of(snapshot.point() + ": " + JobFailure.reason(e));
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state
+                .failure()
+                .map(Backups::drillFailed)
+                .or(() -> state.skip().filter(Skip::lasts).map(it -> Backups.drillSkipped(it.why())))
+                .stream()
+                .toList();
+    }
+}

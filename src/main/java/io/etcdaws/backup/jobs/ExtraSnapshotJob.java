@@ -1,0 +1,79 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.record.SnapshotWishes;
+import io.etcdaws.backup.rules.RecorderTurn;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves the snapshots that the recording asks for, see {@link SnapshotWishes}. */
+public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnapshotJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
+
+    /** Each is kept for a day, so clients that create users all the time must not cause too many. */
+    private static final int MOST_PER_INTERVAL = 30;
+
+    /** {@code saving} holds from when a snapshot is due until its work has ended. */
+    public record State(Optional<SnapshotWishes.Wish> granted, Instant next, boolean saving) {}
+
+    @Override
+    public State initial() {
+        return new State(Optional.empty(), Instant.MIN, false);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return Collections.min(List.of(interval().dividedBy(MOST_PER_INTERVAL), Duration.ofMinutes(1)));
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof RecordJob.State recording && recording.wish().isPresent();
+    }
+
+    @Override
+    public State observed(State state, Occasion occasion) {
+        return new State(
+                state.granted(),
+                state.next(),
+                state.saving() || wanted(state, occasion).isPresent());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return Work.when(state.saving(), BackupJob.copyDeadline(occasion.seen()), () -> {
+            Optional<SnapshotWishes.Wish> wish = wanted(state, occasion);
+            return wish.isPresent() ? save(wish.get(), occasion) : it -> new State(it.granted(), it.next(), false);
+        });
+    }
+
+    private static Optional<SnapshotWishes.Wish> wanted(State state, Occasion occasion) {
+        return occasion.stateOf(RecordJob.State.class)
+                .flatMap(RecordJob.State::wish)
+                .filter(wish -> !state.granted().equals(Optional.of(wish)) && occasion.hasReached(state.next()))
+                .filter(wish ->
+                        !RecorderTurn.of(occasion.seen(), occasion.agreement()).differs());
+    }
+
+    /** If another snapshot has the same name, it may have begun before the wish. */
+    private UnaryOperator<State> save(SnapshotWishes.Wish wish, Occasion occasion) throws IOException {
+        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+        Instant now = snapshots.now();
+        Optional<Snapshot> saved =
+                snapshots.saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
+        saved.ifPresent(
+                it -> log.info("saved snapshot {} (revision {}), because {}", it.id(), it.revision(), wish.because()));
+        return state -> saved.isPresent()
+                ? new State(Optional.of(wish), occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)), false)
+                : new State(state.granted(), occasion.now().plus(retryAfter()), false);
+    }
+}

@@ -1,0 +1,185 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves a snapshot in each interval. When this node's {@link SnapshotTurn} has come, it lists the store, and saves one if it is missing. */
+public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
+
+    /**
+     * The state.
+     *
+     * @param missing whether this node saves one now, because the listing lacks it
+     * @param saved the last one that this job has saved
+     * @param problem why the last attempt has failed
+     */
+    public record State(
+            SnapshotListing listing,
+            boolean missing,
+            Optional<Snapshot> saved,
+            Optional<String> problem,
+            Optional<Backups> backups) {}
+
+    @Override
+    public State initial() {
+        Optional<Backups> backups = location().isEmpty() ? Optional.of(Backups.NOT_CONFIGURED) : Optional.empty();
+        return new State(SnapshotListing.NONE, false, Optional.empty(), Optional.empty(), backups);
+    }
+
+    private Optional<String> location() {
+        return parts.settings().snapshots().location().map(URI::toString);
+    }
+
+    /** While attempts fail or hang, the newest snapshot gets older. */
+    @Override
+    public State observed(State state, Occasion occasion) {
+
+        Optional<Backups> backups =
+                state.problem().isPresent() ? backups(state.listing(), state.problem(), occasion) : state.backups();
+        return new State(state.listing(), state.missing(), state.saved(), state.problem(), backups);
+    }
+
+    @Override
+    public State failed(State state, String reason) {
+        return new State(state.listing(), false, state.saved(), Optional.of(reason), state.backups());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        if (state.missing()) {
+            // The member may have gone, or been found to differ, during the listing.
+            return Optional.of(new Work<>(
+                    BackupJob.copyDeadline(occasion.seen()),
+                    turn(occasion).eligible()
+                            ? () -> save(state, occasion)
+                            : () -> it -> succeeded(it.listing(), it.saved(), occasion)));
+        }
+        SnapshotListing known = state.listing();
+        boolean marked = occasion.stateOf(MarkSuspectJob.State.class)
+                .filter(it -> !it.markedAt().isBefore(known.at()))
+                .isPresent();
+        boolean asked = drillAskedAt(occasion).filter(known.at()::isBefore).isPresent();
+        boolean due = location().isPresent()
+                && SeenCluster.in(occasion.seen()).isPresent()
+                && (asked
+                        || (occasion.hasReached(known.at().plus(retryAfter()))
+                                && isDue(marked ? known.withoutNewest() : known, occasion)));
+        return Work.when(due, STORE_DEADLINE, () -> look(known, asked, occasion));
+    }
+
+    private static Optional<Instant> drillAskedAt(Occasion occasion) {
+        return occasion.stateOf(DrillJob.State.class).flatMap(DrillJob.State::askedForSnapshotAt);
+    }
+
+    private boolean isDue(SnapshotListing listing, Occasion occasion) {
+        return listing.isDue(turn(occasion), interval(), occasion.wallClock(), occasion.now());
+    }
+
+    private static SnapshotTurn turn(Occasion occasion) {
+        return SnapshotTurn.of(occasion.seen(), occasion.agreement());
+    }
+
+    private static ClusterId cluster(Occasion occasion) {
+        return SeenCluster.in(occasion.seen()).orElseThrow().view().id();
+    }
+
+    private UnaryOperator<State> look(SnapshotListing known, boolean asked, Occasion occasion) throws IOException {
+        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+        Instant ofStore =
+                snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
+        SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
+        return state -> (asked || isDue(listing, occasion)) && turn(occasion).eligible()
+                ? new State(listing, true, state.saved(), state.problem(), state.backups())
+                : succeeded(listing, state.saved(), occasion);
+    }
+
+    private SnapshotListing list(Snapshots snapshots, SnapshotListing known, Duration ahead, Occasion occasion)
+            throws IOException {
+        ClusterId cluster = cluster(occasion);
+        List<SnapshotId> ids =
+                snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
+        return known.next(
+                occasion.now(),
+                ahead,
+                ids,
+                snapshots.newest(ids.stream(), parts.wallClock().plus(ahead)));
+    }
+
+    private UnaryOperator<State> save(State before, Occasion occasion) throws IOException {
+        Observation seen = occasion.seen();
+        SnapshotListing known = before.listing();
+        Snapshots snapshots = parts.store().snapshots(seen);
+        Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
+        Instant here = parts.clock().instant();
+        Instant name = SnapshotTurn.lastDue(now, interval());
+        boolean upToDate = known.isUpToDate(interval(), now.minus(known.ahead()));
+        if (upToDate && drillAskedAt(occasion).isPresent()) {
+            log.info("saving a snapshot for the first restore drill");
+            name = now;
+        } else if (upToDate) {
+            log.warn(
+                    "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
+                            + " because there was none for {}",
+                    Describe.duration(known.sinceNew(occasion.now())));
+            name = now;
+        }
+        Optional<Instant> agreedAt = occasion.agreement()
+                .agreedAt()
+                .filter(at -> occasion.agreement().of().equals(seen.identity()))
+                .map(at -> now.minus(Duration.between(at, here)));
+
+        Optional<Snapshot> saved = snapshots
+                .from(Provenance.agreed(agreedAt))
+                .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
+        String took =
+                Describe.duration(Duration.between(occasion.now(), parts.clock().instant()));
+        saved.ifPresentOrElse(
+                it -> log.info("saved snapshot {} (revision {}) in {}", it.id(), it.revision(), took),
+                () -> log.info("another node has just saved this snapshot"));
+        SnapshotListing listing = list(snapshots, known, known.ahead(), occasion);
+        if (before.saved().isEmpty()) {
+            snapshots.earlier(Optional.of(cluster(occasion)), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
+        }
+        return state -> succeeded(listing, saved.or(state::saved), occasion);
+    }
+
+    private State succeeded(SnapshotListing listing, Optional<Snapshot> saved, Occasion occasion) {
+        return new State(listing, false, saved, Optional.empty(), backups(listing, Optional.empty(), occasion));
+    }
+
+    private Optional<Backups> backups(SnapshotListing listing, Optional<String> problem, Occasion occasion) {
+        Instant now = listing.storeTime(occasion.wallClock(), occasion.now());
+        return location().map(it -> Backups.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state.backups().flatMap(Backups::condition).stream().toList();
+    }
+
+    @Override
+    public void report(State state) {
+        state.backups().ifPresent(parts.reports()::backups);
+    }
+}

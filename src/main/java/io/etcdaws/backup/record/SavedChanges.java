@@ -1,0 +1,243 @@
+package io.etcdaws.backup.record;
+
+import io.etcdaws.backup.changes.ChangeListener;
+import io.etcdaws.backup.changes.ChangeReader;
+import io.etcdaws.backup.rules.Backlog;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.RecorderTurn;
+import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How far the store has the changes of one cluster, as far as this node knows. It writes the next files, and asks for a snapshot if they need one. */
+final class SavedChanges {
+    private static final Logger log = LoggerFactory.getLogger(SavedChanges.class);
+
+    private final Snapshots snapshots;
+    private final ChangeFiles files;
+    private final SnapshotWishes extra;
+    private final LossCheck losses;
+
+    /** The last two files of the present recording: a rival may always save just after this node has looked. */
+    private final Deque<ChangeFile> own = new ArrayDeque<>();
+
+    private Optional<ChangeFile> newest = Optional.empty();
+
+    /** The revision of the newest snapshot when this node last looked; 0 if there was none. */
+    private long snapshotRevision;
+
+    private long snapshotBytes;
+    private long bytesSinceSnapshot;
+    private Optional<ChangeFile> lost = Optional.empty();
+    private Overlap overlap = new Overlap();
+
+    SavedChanges(Snapshots snapshots, ClusterId cluster, SnapshotWishes extra) {
+        this.snapshots = snapshots;
+        this.files = snapshots.changesOf(cluster);
+        this.extra = extra;
+        this.losses = new LossCheck(snapshots, files);
+    }
+
+    Optional<ChangeFile> newest() {
+        return newest;
+    }
+
+    /** The revisions that the store was last found to have lost, as a gap. */
+    Optional<ChangeFile> lost() {
+        return lost;
+    }
+
+    /** The revision after which the recording goes on; 0 while there is nothing that changes could be added to. */
+    long revision() {
+        return newest.map(ChangeFile::last).orElse(snapshotRevision);
+    }
+
+    /** For the watch that begins after {@link #takeOver}. */
+    Overlap overlap() {
+        return overlap;
+    }
+
+    /** Looks for the files of other nodes. */
+    void refresh() throws IOException {
+        if (newest.isPresent()) {
+            newest = Optional.of(files.lastAfter(revision(), any -> true).orElse(newest.get()));
+            return;
+        }
+        readSnapshotRevision();
+        newest = files.lastAfter(snapshotRevision, any -> true);
+        if (newest.isEmpty()) {
+            newest = files.lastAfter(0, any -> true);
+        }
+    }
+
+    private void readSnapshotRevision() throws IOException {
+        Optional<SnapshotId> id = snapshots.newest(files.cluster(), Instant.MAX);
+        Optional<Snapshot> found = id.isEmpty() ? Optional.empty() : snapshots.find(id.get());
+        long revision = found.map(Snapshot::revision).orElse(0L);
+        snapshotBytes = found.map(Snapshot::size).orElse(0L);
+        if (revision != snapshotRevision) {
+            bytesSinceSnapshot = Backlog.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
+            snapshotRevision = revision;
+        }
+    }
+
+    /** Takes over what the last recorder may have left undone. */
+    void takeOver(ChangeSource.Position member) throws IOException {
+        long ofMember = member.revision();
+        own.clear();
+        overlap = new Overlap();
+        if (revision() > ofMember) {
+            String ahead = "the store has revision " + revision() + " of cluster " + files.cluster()
+                    + ", but this member has only " + ofMember + ". If an earlier cluster had the same id, move "
+                    + files + " away";
+            newest = Optional.empty();
+            throw new IOException(ahead);
+        }
+        readSnapshotRevision();
+        bytesSinceSnapshot = Math.max(
+                bytesSinceSnapshot,
+                Backlog.bytesOf(
+                        revision() - snapshotRevision,
+                        ofMember - snapshotRevision,
+                        member.bytesInUse() - snapshotBytes));
+        if (!extra.isPending()
+                && files.lastAfter(snapshotRevision, ChangeFile::gap).isPresent()) {
+            extra.want("the recorded changes have a gap");
+        }
+        if (!extra.isPending()
+                && !files.suspectBetween(snapshotRevision, Long.MAX_VALUE).isEmpty()) {
+            extra.want("some recorded changes are suspect");
+        }
+        if (!extra.isPending() && newest.filter(file -> !file.gap()).isPresent()) {
+            readLastFile(newest.get());
+        }
+    }
+
+    /** Whether the member has too many changes that are not saved. They cannot be larger than its database. */
+    boolean isTooFarBehind(ChangeSource.Position member) throws IOException {
+        long revisions = member.revision() - revision();
+        return Backlog.isTooLongToCatchUp(revisions, member.bytesInUse())
+                && Backlog.isTooLongToCatchUp(revisions, unsavedBytes(member));
+    }
+
+    private long unsavedBytes(ChangeSource.Position member) throws IOException {
+        return snapshots
+                .unmarked()
+                .filter(id -> id.cluster().equals(files.cluster()))
+                .flatMap(id -> snapshots.readable(id).stream())
+                .filter(it -> it.revision() <= revision())
+                .findFirst()
+                .map(it -> Backlog.bytesOf(
+                        member.revision() - revision(),
+                        member.revision() - it.revision(),
+                        member.bytesInUse() - it.size()))
+                .orElse(0L);
+    }
+
+    private void readLastFile(ChangeFile file) throws IOException {
+        try (InputStream content = files.open(file)) {
+            ChangeReader.read(content, files.cluster(), file, new ChangeListener() {
+                @Override
+                public void usersSaved(long version) {
+                    extra.usersWereSaved(version);
+                }
+
+                @Override
+                public void changed(KeyChange change) {
+                    overlap.saved(change);
+                }
+            });
+        } catch (ChangeReader.Unreadable | NoSuchFileException e) {
+            overlap = new Overlap();
+            extra.want("the last file of changes cannot be read");
+        }
+    }
+
+    void write(ChangeFile file, Batch batch) throws IOException {
+        files.write(file, batch::copyTo);
+        newest = Optional.of(file);
+        bytesSinceSnapshot += batch.bytes();
+        if (batch.lacksAnswer()) {
+            // A snapshot has all leases, and needs no leader.
+            extra.want("etcd did not tell the time to live of a lease");
+        }
+        own.add(file);
+        if (own.size() > 2) {
+            own.remove();
+        }
+    }
+
+    /** Asks for a snapshot if there are too many changes since the last one. */
+    void limitBacklog() throws IOException {
+        if (isBacklogTooLong() && !extra.isPending()) {
+            readSnapshotRevision();
+            if (isBacklogTooLong()) {
+                extra.want("a restore would have to replay too many changes");
+            }
+        }
+    }
+
+    /** Asks for a snapshot if files have vanished from the store. */
+    void lookForLosses(Instant now, int rank) throws IOException {
+        OptionalLong first = losses.firstLost(revision());
+        if (first.isEmpty()
+                || (extra.isPending()
+                        && lost.filter(it -> it.first() == first.getAsLong()).isPresent())) {
+            return;
+        }
+        lost = Optional.of(new ChangeFile(first.getAsLong(), revision(), now, rank, true));
+        // A snapshot that is on its way ends this gap, too.
+        if (!extra.isPending()) {
+            log.warn(
+                    "files have vanished from {}, so {} can be restored. Saving a new snapshot. Check that the location stays mounted,"
+                            + " and that nothing else deletes files there",
+                    snapshots,
+                    first.getAsLong() == 1 ? "nothing" : "nothing after revision " + (first.getAsLong() - 1));
+            extra.want("files have vanished from the store");
+        }
+    }
+
+    private boolean isBacklogTooLong() {
+        return Backlog.isTooLongToReplay(revision() - snapshotRevision, bytesSinceSnapshot);
+    }
+
+    /** Gives up the revisions that follow, up to a snapshot. */
+    void writeGap(String because, long ofMember, Instant now, int rank) throws IOException {
+        readSnapshotRevision();
+        long last = Backlog.endOfGap(revision(), snapshotRevision, ofMember);
+        if (last <= revision()) {
+            return;
+        }
+        ChangeFile gap = new ChangeFile(revision() + 1, last, now, rank, true);
+        files.writeGap(gap, because);
+        log.warn(
+                "revisions {} to {} are not recorded, because {}. No moment between them can be restored",
+                gap.first(),
+                last,
+                because);
+        newest = Optional.of(gap);
+        if (last > snapshotRevision) {
+            extra.want("the recorded changes have a gap");
+        }
+    }
+
+    /** Whether a node to which this one yields has saved some of the changes that this one wrote last, or later ones. */
+    boolean hasRival(RecorderTurn turn) throws IOException {
+        return files.lastAfter(own.element().first() - 1, file -> !own.contains(file) && turn.yieldsTo(file))
+                .isPresent();
+    }
+}

@@ -1,0 +1,218 @@
+package io.etcdaws.backup.record;
+
+import io.etcdaws.backup.changes.Overflow;
+import io.etcdaws.backup.rules.Backlog;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.os.Threads;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** One watch, whose changes a thread of its own puts into batches. So etcd never waits for the store. */
+final class WatchReader implements Closeable {
+    /** How long {@link #take} waits for the end of a revision. */
+    private static final Duration FOR_A_REVISION = Duration.ofSeconds(1);
+
+    /** The next revision cannot be recorded, now or later. The message completes "because". */
+    static final class Gap extends IOException {
+        Gap(String because) {
+            super(because);
+        }
+    }
+
+    private final Watch watch;
+    private final ClusterId cluster;
+    private final Timekeeper times;
+    private final Leases leases;
+    private final Overflow.Limits limits;
+    private final Threads.Task<?> reader;
+
+    /** The thread holds it while a revision is incomplete. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    private final AtomicLong changes = new AtomicLong();
+
+    /** The member's revision when the watch began. */
+    private final long caughtUpAt;
+
+    private long bytes;
+    private Batch batch;
+
+    private volatile long received;
+    private volatile Optional<Exception> end = Optional.empty();
+
+    private WatchReader(
+            Watch watch,
+            ClusterId cluster,
+            long after,
+            long ofMember,
+            Overlap overlap,
+            Timekeeper times,
+            Leases leases,
+            Overflow.Limits limits)
+            throws IOException {
+        this.watch = watch;
+        this.caughtUpAt = ofMember;
+        this.cluster = cluster;
+        this.times = times;
+        this.leases = leases;
+        this.limits = limits;
+        this.batch = new Batch(cluster, after, limits);
+        this.received = after;
+        this.reader = Threads.start("etcd-aws-watch", () -> {
+            try (watch) {
+                readAfter(after, overlap);
+                return end;
+            }
+        });
+    }
+
+    /** The watch begins one revision early: if that is where etcd has compacted, some versions leave out its deletions. */
+    static WatchReader start(
+            ChangeSource member,
+            ClusterId cluster,
+            long after,
+            long ofMember,
+            Overlap overlap,
+            Timekeeper times,
+            ClusterRecorder.Parts parts)
+            throws IOException {
+        Watch watch = member.watch(cluster, after);
+        try {
+            // The first answer has no changes. It says whether etcd allows the watch.
+            watch.read(none -> {});
+        } catch (IOException | RuntimeException e) {
+            watch.close();
+            throw e;
+        }
+        return new WatchReader(
+                watch, cluster, after, ofMember, overlap, times, new Leases(member, parts.monotonic()), parts.limits());
+    }
+
+    /** The last complete revision. */
+    long received() {
+        return received;
+    }
+
+    /** How many changes the watch has sent, also of a revision that is incomplete. */
+    long changes() {
+        return changes.get();
+    }
+
+    /** Why no more changes will come. */
+    Optional<Exception> end() {
+        return end;
+    }
+
+    /** The revisions since the last call; empty if there are none, or if a long one is still being read. */
+    Optional<Batch> take() throws IOException {
+        if (!lockBetweenRevisions()) {
+            return Optional.empty();
+        }
+        try {
+            Batch taken = batch;
+            if (taken.isEmpty()) {
+                return Optional.empty();
+            }
+            batch = new Batch(cluster, taken.last(), limits);
+            return Optional.of(taken);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean lockBetweenRevisions() {
+        try {
+            return lock.tryLock(FOR_A_REVISION.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            throw Threads.cancelled();
+        }
+    }
+
+    private void readAfter(long after, Overlap overlap) {
+        try {
+            while (end.isEmpty()) {
+                watch.read(change -> {
+                    changes.incrementAndGet();
+                    if (change.revision() > after) {
+                        add(change);
+                    } else {
+                        overlap.sentAgain(change);
+                    }
+                });
+                if (lock.isHeldByCurrentThread()) {
+                    endRevision();
+                }
+            }
+        } catch (Watch.Compacted | KeyChange.TooLarge e) {
+            end = Optional.of(new Gap(String.valueOf(e.getMessage())));
+        } catch (IOException | RuntimeException e) {
+            end = Optional.of(e);
+        } catch (Error e) {
+            end = Optional.of(new IOException(e));
+        } finally {
+            if (lock.isHeldByCurrentThread()) {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void endRevision() {
+        batch.endRevision();
+        received = batch.last();
+        lock.unlock();
+    }
+
+    private void add(KeyChange change) throws IOException {
+        if (lock.isHeldByCurrentThread() && change.revision() != batch.begun()) {
+            endRevision();
+        }
+        if (!lock.isHeldByCurrentThread()) {
+            lock.lock();
+            beginRevision(change.revision());
+        }
+        if (batch.isFull()) {
+            String room = "in memory or in " + limits.directory();
+            throw batch.isEmpty()
+                    ? new Gap("revision " + change.revision() + " does not fit " + room)
+                    : new IOException("no more changes fit " + room);
+        }
+        leases.record(change, batch);
+        bytes += change.key().size() + change.value().size();
+        batch.add(change);
+    }
+
+    private void beginRevision(long revision) throws IOException {
+        if (revision > received + 1) {
+            throw new Gap("etcd's watch left out revision " + (received + 1));
+        }
+        if (Backlog.endsCatchingUp(bytes, caughtUpAt - received)) {
+            throw new Gap(Backlog.WHY_NOT_READ);
+        }
+        if (revision <= received) {
+            throw new IOException("etcd's watch repeated revision " + revision);
+        }
+        batch.beginRevision(times.date(revision));
+    }
+
+    /** Ends the watch, and discards what was not taken. */
+    @Override
+    public void close() throws IOException {
+        end = Optional.of(new IOException("the recording has ended"));
+        watch.close();
+        reader.cancel();
+        lock.lock();
+        try {
+            batch.close();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.etcdaws.backup.replay;
+
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.rules.restore.ReplayProof;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Adds recorded changes to a snapshot: it restores the snapshot in a scratch directory, appends them to the log there, and lets etcd apply
+ * them.
+ *
+ * <p>That etcd is one of two members, and the other does not exist. So it never leads, and no lease expires, which would use up revisions.
+ */
+public record Replay(EtcdTool tool, Applier etcd) {
+
+    /** Applies the log of a data directory. If that leads to the expected revision, the database has it afterwards. */
+    public interface Applier {
+        Applied apply(Path directory, long lastEntry, long expected, Optional<RecordedHash> hash) throws IOException;
+    }
+
+    public record Applied(long revision, Optional<KeysHash> hash) {}
+
+    /**
+     * A database with the changes.
+     *
+     * @param from the revision of the snapshot, which may be above the one in its description
+     * @param revision is above that of the changes if the snapshot had all of them, and more
+     */
+    public record Result(Path database, long from, long revision, ReplayProof proof) {}
+
+    public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws Drill.Skipped {
+        return new Replay(tool, new ReplayingEtcd(ScratchEtcd.installedEtcd(), client));
+    }
+
+    /**
+     * Replays the changes that the snapshot lacks. If there are any, the snapshot's file is deleted.
+     *
+     * @param directory for the result; it must not exist
+     */
+    public Result onto(Path snapshot, FetchedChanges changes, Path directory) throws IOException {
+        long from = revisionOf(snapshot);
+        if (from >= changes.revision()) {
+            return new Result(snapshot, from, from, ReplayProof.NONE);
+        }
+        if (from < changes.after()) {
+            throw new DamagedSnapshot(
+                    snapshot.toString(), "it has revision " + from + ", but its description says " + changes.after());
+        }
+        tool.restoreWithoutQuorum(snapshot, directory);
+        Files.delete(snapshot);
+        Path database = directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
+        Optional<RecordedHash> hash = changes.hash().filter(it -> it.revision() >= from);
+        long lastEntry;
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            lastEntry = ReplayLog.write(directory, file, changes, hash);
+        }
+        Applied applied = etcd.apply(directory, lastEntry, changes.revision(), hash);
+        // etcd skips an entry that it cannot apply, without an error.
+        if (applied.revision() != changes.revision()) {
+            throw new IOException("the changes do not fit this snapshot: they lead to revision " + applied.revision()
+                    + ", and not to " + changes.revision());
+        }
+        ReplayProof proof = applied.hash().isEmpty()
+                ? ReplayProof.NONE
+                : compare(applied.hash().get(), hash.orElseThrow(), database);
+        ScratchDirectory.deleteTree(directory.resolve("member/wal"));
+        return new Result(database, from, changes.revision(), proof);
+    }
+
+    private static ReplayProof compare(KeysHash replayed, RecordedHash recorded, Path database) throws IOException {
+        if (replayed.compacted() != recorded.compacted()) {
+            return ReplayProof.NONE;
+        }
+        if (replayed.hash() == recorded.hash()) {
+            return ReplayProof.SAME_KEYS;
+        }
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return ReplayProof.ofOtherHash(recorded.compacted(), file.hasKeysAt(recorded.revision()));
+        }
+    }
+
+    public static long revisionOf(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return file.revision();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.etcdaws.backup.replay;
+
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.ProtobufReader;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Finds the time to live of each lease that a replay uses: the last one that was recorded. etcd cannot change that of a lease with keys, so
+ * a replay that has granted another one is written again, with the {@link #corrections}.
+ */
+final class ReplayedLeases {
+    /** For a lease whose time to live the recorder has never learned. */
+    private static final long UNKNOWN_SECONDS = 60;
+    /** Beyond that a lease may be granted again, which etcd ignores. */
+    private static final int MOST_LEASES = 50_000;
+
+    /** The times are in seconds, and 0 until they are known. */
+    private static final class Lease {
+        long recorded;
+        long granted;
+        boolean lacksAnswer;
+    }
+
+    private final Map<Long, Lease> leases = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, Long> given;
+    private final Map<Long, Long> corrections = new HashMap<>();
+
+    /** With the corrections of an earlier pass over the same changes. */
+    ReplayedLeases(Map<Long, Long> given) {
+        this.given = given;
+    }
+
+    void recorded(long id, OptionalLong seconds) {
+        Lease lease = leaseOf(id);
+        lease.lacksAnswer = seconds.isEmpty();
+        lease.recorded = seconds.orElse(lease.recorded);
+        correct(id, lease);
+    }
+
+    /** After the last revision, the id may belong to another lease. So this only stands in for a missing answer. */
+    void recordedLater(long id, OptionalLong seconds) {
+        Lease lease = leases.get(id);
+        if (lease != null && lease.lacksAnswer) {
+            recorded(id, seconds);
+        }
+    }
+
+    /** A key gets this lease. Returns the time to live to grant it with, unless that was done. */
+    OptionalLong use(long id) {
+        Lease lease = leaseOf(id);
+        if (lease.granted != 0) {
+            return OptionalLong.empty();
+        }
+        lease.granted = given.getOrDefault(id, lease.recorded == 0 ? UNKNOWN_SECONDS : lease.recorded);
+        return OptionalLong.of(lease.granted);
+    }
+
+    private void correct(long id, Lease lease) {
+        if (lease.granted != 0
+                && lease.recorded != 0
+                && (lease.granted != lease.recorded || corrections.containsKey(id))) {
+            corrections.put(id, lease.recorded);
+        }
+    }
+
+    private Lease leaseOf(long id) {
+        if (leases.size() > MOST_LEASES) {
+            leases.remove(leases.keySet().iterator().next());
+        }
+        return leases.computeIfAbsent(id, any -> new Lease());
+    }
+
+    /** The right time to live of each lease that has got another one, from this pass or from the snapshot. */
+    Map<Long, Long> corrections(DatabaseFile snapshot) throws IOException {
+        snapshot.visit("lease", (id, stored) -> {
+            Lease lease = leases.get(id.getLong(0));
+            if (lease != null && lease.granted != 0) {
+                lease.granted = ProtobufReader.numberIn(stored, Field.LEASE_TTL);
+                correct(id.getLong(0), lease);
+            }
+            return true;
+        });
+        return corrections;
+    }
+}

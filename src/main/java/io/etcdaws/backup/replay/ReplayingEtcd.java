@@ -1,0 +1,102 @@
+package io.etcdaws.backup.replay;
+
+import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The installed etcd, as it applies the log of a {@link Replay}. */
+public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Replay.Applier {
+    private static final Duration TIME_TO_APPLY = Duration.ofHours(1);
+
+    /** etcd writes its database ten times a second. */
+    private static final Duration TIME_TO_WRITE = Duration.ofMinutes(1);
+
+    private static final String ENTRY_TOO_LARGE = "max entry size limit exceeded";
+
+    /** Each page of metrics slows the replay down. Until the database has the revision, they only show a replay that ends early. */
+    private static final int POLLS_PER_METRICS = 20;
+
+    @Override
+    public Replay.Applied apply(Path directory, long lastEntry, long revision, Optional<RecordedHash> hash)
+            throws IOException {
+        try {
+            return run(directory, lastEntry, revision, hash, Optional.empty());
+        } catch (IOException e) {
+            if (!String.valueOf(e.getMessage()).contains(ENTRY_TOO_LARGE)) {
+                throw e;
+            }
+            return run(directory, lastEntry, revision, hash, Optional.of(LogMessage.takeFrom(directory, lastEntry)));
+        }
+    }
+
+    private Replay.Applied run(
+            Path directory,
+            long lastEntry,
+            long revision,
+            Optional<RecordedHash> recorded,
+            Optional<LogMessage> message)
+            throws IOException {
+        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
+            if (message.isPresent()) {
+                etcd.await(
+                        () -> hasApplied(etcd.endpoint(), 1) && delivers(etcd.endpoint(), message.get()),
+                        TIME_TO_APPLY,
+                        "etcd does not start to replay the changes");
+                Files.delete(message.get().file());
+            }
+            AtomicInteger polls = new AtomicInteger();
+            etcd.await(
+                    () -> (polls.getAndIncrement() % POLLS_PER_METRICS == 0
+                                    || etcd.holds(file -> file.revision() >= revision))
+                            && hasApplied(etcd.endpoint(), lastEntry),
+                    TIME_TO_APPLY,
+                    "etcd does not replay the changes");
+            long reached = EtcdException.await(client.metrics(etcd.endpoint())).revision();
+            if (reached != revision) {
+                return new Replay.Applied(reached, Optional.empty());
+            }
+            Optional<KeysHash> hash = hashAt(recorded, etcd);
+            etcd.awaitDatabase(
+                    file -> file.revision() == revision, TIME_TO_WRITE, "etcd does not write the replayed changes");
+            if (!hash.map(KeysHash::hash).equals(recorded.map(RecordedHash::hash))) {
+                etcd.awaitCompaction();
+                hash = hashAt(recorded, etcd);
+            }
+            return new Replay.Applied(reached, hash);
+        } catch (EtcdException e) {
+            throw new IOException("the etcd that replays the changes does not answer: " + e.getMessage(), e);
+        }
+    }
+
+    /** If another process has taken a port, the metrics were its own. Then this etcd ends, and is started again. */
+    private boolean delivers(Endpoint etcd, LogMessage message) {
+        try {
+            EtcdException.await(client.deliver(etcd, message.cluster(), message.file()));
+            return true;
+        } catch (EtcdException e) {
+            if (e.kind() != EtcdException.Kind.CONNECTION_REFUSED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private boolean hasApplied(Endpoint etcd, long entry) {
+        return Threads.await(
+                client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
+    }
+
+    private Optional<KeysHash> hashAt(Optional<RecordedHash> recorded, ScratchProcess etcd) {
+        return recorded.map(it -> EtcdException.await(client.hash(etcd.endpoint(), it.revision())));
+    }
+}

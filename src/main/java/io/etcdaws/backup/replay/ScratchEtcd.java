@@ -1,0 +1,85 @@
+package io.etcdaws.backup.replay;
+
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Drill.Skipped;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Starts the installed etcd with a restored data directory, where only this machine can reach it. That changes the directory. */
+public record ScratchEtcd(HttpEtcdClient client) {
+    private static final Duration TIME_TO_START = Duration.ofMinutes(5);
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
+    /** The etcd of this node must not be killed for lack of memory. */
+    public static void requireMemory(long size) throws IOException, Skipped {
+        long memory = availableMemory();
+        if (memory < size / 2 + SPARE_BYTES) {
+            throw new Skipped("only " + Describe.megabytes(memory) + " of memory are available, and "
+                    + Describe.megabytes(size / 2 + SPARE_BYTES) + " are needed");
+        }
+    }
+
+    /** Only Linux reports this; elsewhere, memory is not checked. */
+    private static long availableMemory() throws IOException {
+        Path information = Path.of("/proc/meminfo");
+        if (!Files.exists(information)) {
+            return Long.MAX_VALUE;
+        }
+        return Files.readAllLines(information).stream()
+                .filter(line -> line.startsWith("MemAvailable:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Fails unless etcd serves the data. It reads all keys before it does.
+     *
+     * @return why etcd denies this node the rights of root, if it does
+     */
+    public Optional<String> serve(Path data) throws IOException, Skipped {
+        boolean requiresLogin;
+        try (DatabaseFile file = new DatabaseFile(data.resolve(DatabaseFile.IN_DATA_DIRECTORY))) {
+            requiresLogin = file.requiresLogin();
+        }
+        try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
+            awaitServing(etcd);
+            return requiresLogin ? Threads.await(client.whyDenied(etcd.endpoint())) : Optional.empty();
+        }
+    }
+
+    public KeysHash hash(Path data, long revision) throws IOException, Skipped {
+        try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
+            awaitServing(etcd);
+            etcd.awaitCompaction();
+            return new Comparer(client, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
+        }
+    }
+
+    private void awaitServing(ScratchProcess etcd) throws IOException {
+        etcd.await(() -> serves(etcd.endpoint()), TIME_TO_START, "etcd does not start with the restored data");
+    }
+
+    /** Metrics need no login, which this etcd could not check: it does not know how the cluster signs its tokens. */
+    private boolean serves(Endpoint etcd) {
+        return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
+    }
+
+    static Path installedEtcd() throws Drill.Skipped {
+        return EtcdTool.findProgram("etcd")
+                .orElseThrow(() ->
+                        new Drill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdTool.HOW_TO_GET));
+    }
+}

@@ -1,0 +1,62 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A URL that an operator has typed for a backup: that of a group, or of a location with groups. */
+public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
+
+    private String text() {
+        return url.toString().replaceFirst("/+$", "");
+    }
+
+    /** The store in which the {@link #lastPart} is; empty for a whole bucket. */
+    Optional<SnapshotStore> parent() {
+        return url.getPath().matches("/*")
+                ? Optional.empty()
+                : Optional.of(stores.apply(URI.create(text().substring(0, text().lastIndexOf('/') + 1))));
+    }
+
+    /** Not decoded. */
+    String lastPart() {
+        return text().substring(text().lastIndexOf('/') + 1);
+    }
+
+    /** The group that the last part names, if it is one. */
+    public Optional<StoredGroup> asGroup() {
+        return parent().map(store -> StoredGroup.of(store, lastPart()));
+    }
+
+    /** The group that it names, or the only one there. If there are several, the failure lists them. */
+    public StoredGroup group() throws IOException, CommandFailed {
+        Optional<StoredGroup> named = asGroup();
+        if (named.isPresent() && named.get().exists()) {
+            return named.get();
+        }
+        List<StoredGroup> groups = new ArrayList<>();
+        for (StoredGroup group : StoredGroup.in(stores.apply(url))) {
+            if (group.exists()) {
+                groups.add(group);
+            }
+        }
+        if (groups.size() == 1) {
+            return groups.get(0);
+        }
+        throw new CommandFailed(
+                ExitCode.CONFIGURATION,
+                groups.isEmpty()
+                        ? "there is no snapshot at " + url
+                                + ". Name the group's snapshot.location followed by /GROUP, or only the location to list its groups"
+                        : url + " has snapshots of several groups. Name one of them: "
+                                + groups.stream().map(StoredGroup::toString).collect(Collectors.joining(", ")));
+    }
+}

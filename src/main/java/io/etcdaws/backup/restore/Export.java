@@ -1,0 +1,99 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Takes the first steps of a restore, and ends with a file for {@code etcdutl snapshot restore}.
+ *
+ * @param node where this node has its own data, which is only read
+ * @param scratch on the disk of the file, and the caller's to delete
+ */
+public record Export(Site site, EtcdTool tool, Restore.Target node, Restore.Request request, Path scratch) {
+
+    /** A complete snapshot in the scratch directory, with lines for the operator. */
+    public record Made(Path snapshot, Candidate data, long revision, List<String> lines) {
+
+        /** The file appears as a whole, and must be new. */
+        public void moveTo(Path file) throws IOException {
+            Files.setPosixFilePermissions(snapshot, PosixFilePermissions.fromString("rw-------"));
+            AtomicFile.sync(snapshot);
+            Files.move(snapshot, file);
+        }
+    }
+
+    public Made make() throws CommandFailed, IOException {
+        try (Workspace workspace = new Workspace(scratch.resolve("work"))) {
+            RestoredData own = new RestoredData(node.dataDirectory(), node.present());
+            RestorePlanner planner = new RestorePlanner(site, tool, own, workspace, node.policy(), request);
+            ReplayPlan replay = new ReplayPlan(
+                    new DataChoice.Wish(true, request.until(), false, false, request.acceptsLoss()), request);
+            List<String> lines = new ArrayList<>();
+            Source source = find(planner, replay, lines);
+            if (source.candidate().kind() == Candidate.Kind.SUSPECT) {
+                lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
+            }
+            try {
+                return finish(
+                        new Preparation(site, tool, workspace, node.policy(), replay).database(source, lines), lines);
+            } catch (IOException e) {
+                throw new CommandFailed(source.exitCodeOf(e), FileErrors.describe(e));
+            }
+        }
+    }
+
+    private Source find(RestorePlanner planner, ReplayPlan replay, List<String> lines)
+            throws CommandFailed, IOException {
+        if (needsGroup(planner.data())) {
+            RestorePlanner.Chosen chosen = planner.choose(site.observe());
+            lines.addAll(chosen.warnings());
+            chosen.choice()
+                    .known()
+                    .whyIncomplete()
+                    .ifPresent(why -> lines.add("Other data may exist, because etcd-aws " + why));
+            return chosen.source();
+        }
+        Source source = planner.given();
+        if (source.changes().isPresent()) {
+            lines.addAll(replay.check(source.changes().get()));
+        }
+        return source;
+    }
+
+    /** A database that etcd uses must be streamed, because a copy could be torn. */
+    private boolean needsGroup(RestoredData own) throws IOException {
+        String name = request.source();
+        Path file = Path.of(name).toAbsolutePath().normalize();
+        boolean isId =
+                SnapshotId.parse(name).isPresent() || InstanceId.fromName(name).isPresent();
+        return request.isLatest()
+                || (isId && request.location().isEmpty() && !Files.exists(file))
+                || (file.equals(own.presentDatabase()) && own.isInUse());
+    }
+
+    private Made finish(Preparation.Database database, List<String> lines) throws IOException {
+        // Clients may have written while the snapshot began.
+        long revision = Replay.revisionOf(database.file());
+        Path snapshot = site.progress("Computing the checksum").during(() -> {
+            SnapshotFile.addChecksum(database.file());
+            return Files.move(database.file(), scratch.resolve("snapshot"));
+        });
+        lines.add(0, "Data to export: " + database.data().at(revision));
+        return new Made(snapshot, database.data(), revision, lines);
+    }
+}

@@ -1,0 +1,159 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.RestoredRevision;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
+record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
+    /**
+     * A data directory that is not in place.
+     *
+     * @param data what it was made from
+     * @param findings what was replayed, and whether etcd has served it, for the operator
+     */
+    record Prepared(Candidate data, Path directory, List<String> findings) {}
+
+    /** A database with all that is to be restored. */
+    record Database(Candidate data, Path file) {}
+
+    Prepared prepare(Source source, long highestRevision, Node self) throws IOException, CommandFailed {
+        List<String> findings = new ArrayList<>();
+        Database database = database(source, findings);
+        Candidate data = database.data();
+        long size = Files.size(database.file());
+        long revision = data.version().revision();
+        // Old members would take a cluster with the same token for theirs.
+        String token = policy.clusterToken() + "-" + Long.toHexString(site.now().toEpochMilli());
+        EtcdTool.NewMember member = new EtcdTool.NewMember(
+                self.id().value(), policy.peerUrl(self.address()).text(), token);
+        long ahead = RestoredRevision.of(site.now(), Math.max(highestRevision, revision)) - revision;
+        Path directory = workspace.file("data");
+        site.progress("Making the data directory").during(() -> {
+            tool.restore(database.file(), directory, member, ahead);
+            return directory;
+        });
+        Files.delete(database.file());
+        findings.add(tryOut(directory, source, size));
+        return new Prepared(data, directory, findings);
+    }
+
+    /** Fetches and checks the data, and replays its changes. Adds what the operator should know to the findings. */
+    Database database(Source source, List<String> findings) throws IOException, CommandFailed {
+        return source.changes().isPresent() ? replayed(source, findings) : fetched(source);
+    }
+
+    private Database fetched(Source source) throws IOException, CommandFailed {
+        SnapshotFile file = fetch(source);
+        Candidate data = source.candidate();
+        boolean unchecked = data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum();
+        return new Database(unchecked ? data.at(tool.revision(data.description(), file.path())) : data, file.path());
+    }
+
+    /** A snapshot that is damaged, or has later changes than its description says, costs nothing if the one before it leads as far. */
+    private Database replayed(Source source, List<String> findings) throws IOException, CommandFailed {
+        ReplaySources.After changes = source.changes().orElseThrow();
+        try {
+            return replay(source, changes, findings);
+        } catch (DamagedSnapshot | TooLate e) {
+            ScratchDirectory.deleteTree(workspace.file("snapshot"));
+            Optional<Source> earlier = changes.fromEarlierSnapshot();
+            if (earlier.isEmpty()) {
+                throw e;
+            }
+            findings.add("Beginning with an earlier snapshot and its users and roles, because " + e.getMessage());
+            return replayed(earlier.get(), findings);
+        }
+    }
+
+    private Database replay(Source source, ReplaySources.After after, List<String> findings)
+            throws IOException, CommandFailed {
+        FetchedChanges changes = after.fetched();
+        List<String> suspect = plan.checkSuspect(after);
+        workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
+        Path snapshot = fetch(source.as(after.snapshot())).path();
+        Path directory = workspace.file("replay");
+        Replay.Result result = site.progress("Replaying the recorded changes")
+                .during(() -> site.replay(tool).onto(snapshot, changes, directory));
+        if (result.revision() > changes.revision() && !plan.request().until().isLatest()) {
+            throw new TooLate(
+                    after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
+        }
+        Optional<String> objection = result.proof().objection(plan.request().acceptsLoss());
+        if (objection.isPresent()) {
+            throw new IOException(objection.get());
+        }
+        findings.add(ReplayPlan.describe(result, changes));
+        findings.addAll(suspect);
+        return new Database(source.candidate().at(result.revision()), result.database());
+    }
+
+    /** Clients went on writing while the snapshot began. */
+    private static final class TooLate extends IOException {
+        TooLate(String message) {
+            super(message);
+        }
+    }
+
+    private SnapshotFile fetch(Source source) throws IOException, CommandFailed {
+        String name = source.candidate().description();
+        workspace.requireRoom(name, source.size().orElse(0));
+        try (InputStream opened = source.opener().open();
+                InputStream stream = site.progress("Reading " + name).reading(opened, source.size())) {
+            return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
+        } catch (DamagedSnapshot | SnapshotFile.Refused e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException("cannot fetch " + name + ": " + FileErrors.describe(e), e.getCause());
+        }
+    }
+
+    /** With a copy, because a running etcd lets leases expire. */
+    private String tryOut(Path directory, Source source, long size) throws IOException, CommandFailed {
+        try {
+            site.requireMemory(size);
+            Path copy = workspace.copyTree(directory, "trial");
+            Optional<String> denied =
+                    site.progress("Starting etcd with a copy").during(() -> site.serveInScratch(copy));
+            ScratchDirectory.deleteTree(copy);
+            if (denied.isPresent()) {
+                throw new CommandFailed(
+                        ExitCode.CONFIGURATION,
+                        source.candidate().description()
+                                + " has authentication turned on, and an etcd with a copy of it refuses this node: "
+                                + denied.get()
+                                + ". Nothing was changed. Give all nodes the login of a user who has the root role in that data, then run this command again");
+            }
+            return "The etcd of this node has served a copy of this data";
+        } catch (Drill.Skipped e) {
+            ScratchDirectory.deleteTree(workspace.file("trial"));
+            return "It is not proven that etcd serves this data, because " + e.getMessage();
+        } catch (IOException e) {
+            String from = source.etcdVersion()
+                    .map(it -> "It is from etcd " + it + ". ")
+                    .orElse("");
+            throw new IOException(
+                    source.candidate().description() + " cannot be used: " + e.getMessage() + ". " + from
+                            + "If the etcd of this node is older than the one that wrote the data, upgrade it first",
+                    e);
+        }
+    }
+}

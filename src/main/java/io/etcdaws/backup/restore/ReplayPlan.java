@@ -1,0 +1,98 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What the plan of a restore says about recorded changes, and when it refuses them. */
+public record ReplayPlan(DataChoice.Wish wish, Restore.Request request) {
+    /** Checks how far the fetched changes lead. Returns the lines for the plan. */
+    List<String> check(ReplaySources.After after) throws CommandFailed, IOException {
+        FetchedChanges changes = after.fetched();
+        Moment wanted = after.from().until();
+        if (wanted.isBeyond(changes.revision())) {
+            String why = changes.stop().map(FetchedChanges.Stop::why).orElse("no later change is recorded");
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "revision " + wanted.revision().orElseThrow() + " cannot be restored, because " + why
+                            + ". Nothing was changed. For the last one before it, use --revision "
+                            + changes.revision());
+        }
+        if (changes.stop().isEmpty()) {
+            return List.of();
+        }
+        FetchedChanges.Stop stop = changes.stop().get();
+        // A snapshot follows each gap, and may still be found.
+        boolean lacksSnapshot = !stop.recorded()
+                && after.from()
+                        .lastAfter(after.snapshot())
+                        .filter(last -> !last.gap())
+                        .isPresent();
+        String early = "changes end at revision " + changes.revision() + ", because " + stop.why()
+                + (lacksSnapshot ? ". Later changes are recorded, but the snapshot that they need is missing" : "");
+        if ((stop.recorded() || lacksSnapshot) && !wish.mayReplayInDoubt(request.confirmed())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "the recorded " + early + ". Nothing was changed. Correct that, or add " + DataChoice.ACCEPT_LOSS
+                            + " to lose all later changes");
+        }
+        return List.of("The recorded " + early + ". No later change is replayed");
+    }
+
+    /** What a replay has done and proven, for people. */
+    public static String describe(Replay.Result result, FetchedChanges changes) {
+        if (result.from() == result.revision()) {
+            return "The snapshot needs no replay: it has revision " + result.revision();
+        }
+        String replayed = "Replayed " + (result.revision() - result.from()) + " recorded revisions, up to revision "
+                + result.revision() + changes.at().map(at -> " of " + at).orElse("") + ". ";
+        long hashed = changes.hash().map(RecordedHash::revision).orElse(0L);
+        return replayed
+                + switch (result.proof()) {
+                    case SAME_KEYS -> "The recorded hash proves the keys up to revision " + hashed;
+                    case OTHER_KEYS -> "The keys at revision " + hashed + " differ from those that the cluster had";
+                    case NONE ->
+                        hashed == 0
+                                ? "No hash was recorded for them"
+                                : "The recorded hash cannot be compared with them";
+                };
+    }
+
+    /** Checks whether suspect revisions may be replayed. Returns the lines for the plan. */
+    List<String> checkSuspect(ReplaySources.After after) throws IOException, CommandFailed {
+        List<String> lines = new ArrayList<>();
+        for (ChangeFile mark : after.suspect()) {
+            String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision "
+                    + Math.max(after.fetched().after(), mark.first() - 1);
+            if (!wish.mayReplayInDoubt(request.confirmed())) {
+                throw new CommandFailed(
+                        ExitCode.REFUSED,
+                        said + ". To replay them nevertheless, add " + DataChoice.ACCEPT_LOSS
+                                + ". Nothing was changed");
+            }
+            lines.add("Note that " + said);
+        }
+        return lines;
+    }
+
+    /** The line about the changes after the chosen data, whose last file this is. */
+    static String lost(DataChoice choice, Candidate chosen, ChangeFile last) {
+        String command = choice.commandFor(chosen.withChanges(last.last(), Optional.of(last.at())));
+        return "Recorded changes that will be lost: revisions "
+                + (chosen.version().revision() + 1) + " to " + last.last() + ", until " + last.at()
+                + (chosen.kind() == Candidate.Kind.SNAPSHOT
+                        ? ". To keep them, or those up to an earlier time, run: " + command
+                        : "");
+    }
+}

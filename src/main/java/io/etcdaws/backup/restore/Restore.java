@@ -1,0 +1,385 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.UnknownFormat;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.ReplaceableData;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Restores a snapshot on this node as a new cluster, step by step:
+ *
+ * <ol>
+ *   <li>choose the data, make a new data directory from it, and try that. This is the plan, see {@link RestorePlanner};
+ *   <li>wait until the old cluster has had time to recover;
+ *   <li>write the group's present tag again, which shows that this node may write it;
+ *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
+ *   <li>stop etcd here and set its data aside;
+ *   <li>wait until no other node can start the old cluster any more, see {@link Restoring};
+ *   <li>put the new data in place. etcd's unit then starts by itself;
+ *   <li>wait until the cluster serves, and complete the tag.
+ * </ol>
+ *
+ * <p>If a run is interrupted after the fourth step, the same command continues with the data that is prepared. Before that, it begins
+ * anew.
+ */
+public final class Restore implements Closeable {
+    /** After this time the group's tag was not late, but was overwritten by another node. */
+    private static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** After this time etcd's unit does not seem to start it. */
+    private static final Duration TIME_TO_START = Duration.ofSeconds(20);
+
+    /**
+     * The operator's request.
+     *
+     * @param source the data to restore: {@code latest}, an id, a file, a URL, or {@code -} for standard input
+     * @param location the source, if it is a URL
+     * @param until the latest data must not be later than this
+     * @param asOf the time of the backup that is read, unless it is the present one
+     * @param replace whether a cluster that serves may be replaced
+     * @param acceptsLoss whether {@code latest} may be older than data that this node cannot get
+     * @param confirmed whether the operator has agreed before seeing the plan
+     * @param timeout how long the restore waits for the other nodes, and for etcd
+     */
+    public record Request(
+            String source,
+            Optional<URI> location,
+            Moment until,
+            Optional<Instant> asOf,
+            boolean replace,
+            boolean acceptsLoss,
+            boolean confirmed,
+            Duration timeout) {
+        public static final String LATEST = "latest";
+
+        public boolean isLatest() {
+            return source.equals(LATEST);
+        }
+
+        /** The data that is asked for. */
+        String data() {
+            return source
+                    + until.asOption()
+                    + asOf.map(time -> " --as-of " + time).orElse("");
+        }
+    }
+
+    /** Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token. */
+    public record Target(Path dataDirectory, ReplaceableData present, Policy policy) {}
+
+    private final Site site;
+    private final RestorePlanner planner;
+    private final Workspace workspace;
+    private final RestoredData data;
+    private final Request request;
+
+    public Restore(Site site, EtcdTool tool, Target target, Request request) {
+        this.site = site;
+        this.data = new RestoredData(target.dataDirectory(), target.present());
+        this.workspace = data.workspace();
+        this.planner = new RestorePlanner(site, tool, data, workspace, target.policy(), request);
+        this.request = request;
+    }
+
+    /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
+    public RestorePlan plan() throws CommandFailed, IOException {
+        data.requireOwner();
+        Observation seen = observe();
+        Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
+        Optional<Instant> placedAt = data.placedAt();
+        Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, placedAt, seen));
+        Optional<ClusterId> underWay = placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, seen)));
+        if (underWay.isPresent() && isSameRequest()) {
+            return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
+        }
+        refuse(Restoring.mayBegin(seen, request.replace()));
+        return planner.plan(seen);
+    }
+
+    /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
+    public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
+        plan.lines().forEach(site::say);
+        try {
+            return plan instanceof RestorePlan.Finish interrupted
+                    ? resume(interrupted)
+                    : begin((RestorePlan.Begin) plan);
+        } finally {
+            site.unlock();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        workspace.close();
+        data.deleteIfUnused();
+    }
+
+    private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
+        if (plan.placed()) {
+            finish(plan.cluster());
+        } else {
+            takeLock();
+            place(plan.cluster(), plan.self());
+        }
+        return plan.cluster();
+    }
+
+    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        if (!site.confirm(
+                "Replace the data of group " + plan.choice().seen().group().name() + "?")) {
+            throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
+        }
+        takeLock();
+        return restore(plan);
+    }
+
+    /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
+    private boolean isSameRequest() throws CommandFailed, IOException {
+        Optional<String> begun = data.begun();
+        if (begun.isEmpty()
+                || (begun.get().equals(request.data()) && !data.isNewerThanRestore(Path.of(request.source())))) {
+            return true;
+        }
+        if (!request.replace() && begun.get().equals(request.data())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    request.source()
+                            + " has changed since its restore was interrupted. Add --replace to restore its new content");
+        }
+        if (!request.replace()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "a restore of " + begun.get()
+                            + " was interrupted on this node. Run that command again to finish it,"
+                            + " or add --replace to restore " + request.data() + " instead");
+        }
+        return false;
+    }
+
+    /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
+    private Observation observe() throws CommandFailed {
+        Observation seen = site.observe();
+        refuse(UnknownFormat.in(seen));
+        return seen;
+    }
+
+    /** The group as it is now, if a restore may begin in it. */
+    private Observation requireMayBegin() throws CommandFailed {
+        Observation seen = observe();
+        refuse(Restoring.mayBegin(seen, request.replace()));
+        return seen;
+    }
+
+    private static void refuse(Optional<Refuse> refusal) throws CommandFailed {
+        if (refusal.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    refusal.get().reason().why() + "; " + refusal.get().fix());
+        }
+    }
+
+    private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        Observation seen = requireMayBegin();
+        if (!request.replace() && plan.choice().known().mayRecover(plan.data(), seen)) {
+            seen = awaitLoss();
+        }
+        Optional<ClusterTag> present = Restoring.presentTag(seen);
+        if (present.isPresent()) {
+            site.writeTag(present.get(), seen);
+        }
+        saveReplaced(seen);
+        ClusterId restored = claimWith(plan);
+        place(restored, seen.self());
+        return restored;
+    }
+
+    /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
+    private Observation awaitLoss() throws CommandFailed {
+        Supplier<Duration> waited = site.stopwatch();
+        site.say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
+        Observation seen = requireMayBegin();
+        while (!Restoring.isLost(waited.get())) {
+            site.sleep(PAUSE);
+            seen = requireMayBegin();
+        }
+        return seen;
+    }
+
+    /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
+    private ClusterId claimWith(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        Observation seen = requireMayBegin();
+        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> Survey.running(site, seen));
+        if (newer.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    newer.get()
+                            + " has later changes than the plan showed. Nothing was changed. Run this command again");
+        }
+        try {
+            ClusterId restored = data.begin(
+                    plan.directory(), request.data(), plan.choice().wish().goesBack());
+            site.say("The data is restored as cluster " + restored + ", and not in place yet");
+            claim(restored, seen);
+            return restored;
+        } catch (CommandFailed | IOException | RuntimeException e) {
+            data.cleanUp();
+            throw e;
+        }
+    }
+
+    /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
+    private void saveReplaced(Observation seen) throws CommandFailed, IOException {
+        Optional<Address> serving = seen.peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
+                .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
+                .map(Map.Entry::getKey);
+        if (serving.isPresent()) {
+            new SafetySnapshots(site, seen).saveReplaced(serving.get(), data.replacedFile(site.now()));
+        }
+    }
+
+    private void claim(ClusterId restored, Observation seen) throws CommandFailed {
+        site.writeTag(Restoring.tag(restored, seen, request.replace()), seen);
+    }
+
+    private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
+        data.setOldAside(site.now()).ifPresent(path -> site.say("The data that was on this node is kept in " + path));
+        awaitOthers(restored, self);
+        data.putInPlace(self.id());
+        site.say("The restored data is in place; etcd starts with it now");
+        // From here on etcd's unit may start it.
+        site.unlock();
+        finish(restored);
+    }
+
+    private void takeLock() throws CommandFailed {
+        Supplier<Duration> waited = site.stopwatch();
+        while (!site.tryLock()) {
+            pause(
+                    waited.get(),
+                    "another etcd-aws process on this node holds the lock. Run this again when it has finished");
+        }
+    }
+
+    /** Waits until no other node can start the old cluster any more. */
+    private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
+        Supplier<Duration> waited = site.stopwatch();
+        Supplier<Duration> sinceTag = site.stopwatch();
+        String told = "";
+        Observation seen = observe();
+        Restoring.Start start = Restoring.mayStart(restored, seen);
+        int answers = 1;
+        while (!start.isAllowedAfter(answers)) {
+            String instances = String.join(", ", start.instances());
+            String open = switch (start.kind()) {
+                case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
+                case MUST_WAIT -> "these nodes to set their data aside: " + instances;
+                case OVERTAKEN ->
+                    throw new CommandFailed(
+                            ExitCode.REFUSED,
+                            "another restore has begun on " + instances + " and continues there; this one ends");
+                case CANCELLED -> {
+                    if (!request.replace()) {
+                        site.writeTag(start.before().orElseThrow(), seen);
+                    }
+                    cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
+                    yield told;
+                }
+                case UNTAGGED -> {
+                    if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
+                        cancelOrClaimAgain(restored, self); // Another node has cancelled it.
+                        sinceTag = site.stopwatch();
+                    }
+                    yield told;
+                }
+            };
+            if (!open.equals(told)) {
+                site.say("Waiting for " + open);
+                told = open;
+            }
+            pause(
+                    waited.get(),
+                    "a node can still start the old cluster. Gave up waiting for " + open
+                            + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
+            seen = observe();
+            Restoring.Start next = Restoring.mayStart(restored, seen);
+            answers = next.equals(start) ? answers + 1 : 1;
+            start = next;
+        }
+    }
+
+    private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (request.replace()) {
+            claim(restored, requireMayBegin());
+            return;
+        }
+        data.putBack(self.id());
+        data.cleanUp();
+        throw new CommandFailed(
+                ExitCode.REFUSED,
+                "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
+                        + " later writes, add --replace");
+    }
+
+    private void finish(ClusterId restored) throws CommandFailed, IOException {
+        Supplier<Duration> waited = site.stopwatch();
+        boolean reminded = false;
+        Observation seen = observe();
+        while (!Restoring.servesHere(restored, seen)) {
+            endOldAlarms(restored, seen);
+            if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
+                site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
+                reminded = true;
+            }
+            pause(
+                    waited.get(),
+                    "etcd does not serve the restored data. If its unit does not run: systemctl start etcd. Otherwise see its log:"
+                            + " journalctl -u etcd. Then run this command again");
+            seen = observe();
+        }
+        endOldAlarms(restored, seen);
+        site.writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
+        new SafetySnapshots(site, seen).saveFirst();
+        site.say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
+        // Until now, the same command would finish this restore, and not go back in time once more.
+        data.cleanUp();
+    }
+
+    private void endOldAlarms(ClusterId restored, Observation seen) {
+        if (Restoring.hasOldAlarm(restored, seen)) {
+            site.endOldAlarms(seen);
+        }
+    }
+
+    private void pause(Duration waited, String why) throws CommandFailed {
+        if (waited.compareTo(request.timeout()) > 0) {
+            throw new CommandFailed(ExitCode.TIMED_OUT, why);
+        }
+        site.sleep(PAUSE);
+    }
+}

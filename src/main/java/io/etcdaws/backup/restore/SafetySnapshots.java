@@ -1,0 +1,61 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The snapshots that a restore saves before and after it replaces a cluster. */
+record SafetySnapshots(Site site, Observation seen) {
+    /** Saves the state of a cluster that is about to be replaced. It goes to the file if the store does not take it. */
+    void saveReplaced(Address member, Path file) throws CommandFailed, IOException {
+        try {
+            Optional<String> stored = storeReplaced(member);
+            if (stored.isEmpty()) {
+                try (MemberSnapshot snapshot = site.snapshotOf(member)) {
+                    Snapshots.saveFile(snapshot, file);
+                }
+            }
+            site.say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
+        } catch (EtcdException e) {
+            throw new CommandFailed(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
+        }
+    }
+
+    private Optional<String> storeReplaced(Address member) {
+        Optional<Snapshots> snapshots = site.snapshotsForSaving(seen);
+        try {
+            return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
+        } catch (IOException e) {
+            site.say("The store does not take a snapshot of the cluster: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Saves the first snapshot of the restored cluster. The restore has succeeded even if this fails. */
+    void saveFirst() {
+        Optional<Snapshots> snapshots = site.snapshotsForSaving(seen);
+        try {
+            if (snapshots.isPresent()) {
+                save(snapshots.get(), seen.self().address())
+                        .ifPresent(id -> site.say("Saved a snapshot of the cluster: " + id));
+            }
+        } catch (EtcdException | IOException e) {
+            site.say("No first snapshot was saved: " + e.getMessage());
+        }
+    }
+
+    private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
+        Instant now = snapshots.now();
+        return snapshots
+                .saveFrom(() -> site.snapshotOf(member), now, now)
+                .map(saved -> saved.id().toString());
+    }
+}

@@ -1,0 +1,319 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.KnownData;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.MemberWithData;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Finds all data of the group: in the store, on this node's disk, and on the other nodes. What is broken does not hide the rest. */
+final class Survey {
+    private static final String OWN = "this node's own data";
+
+    private final Site site;
+    private final EtcdTool tool;
+    private final RestoredData data;
+    private final Workspace workspace;
+    private final Observation seen;
+    private final List<Source> sources = new ArrayList<>();
+    private final List<Source> storedSnapshots = new ArrayList<>();
+    private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
+    private final Map<ClusterId, String> unlisted = new LinkedHashMap<>();
+    private final List<String> gaps = new ArrayList<>();
+    private final List<String> damaged = new ArrayList<>();
+    private final List<DataVersion> firstChanges = new ArrayList<>();
+    private Optional<IOException> storeFailure = Optional.empty();
+
+    Survey(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen) throws IOException {
+        this.site = site;
+        this.tool = tool;
+        this.data = data;
+        this.workspace = workspace;
+        this.seen = seen;
+        addSnapshots();
+        List<Candidate> running = running(site, seen);
+        addOwnData(running.stream().filter(this::isOwn).findFirst());
+        running.stream().filter(it -> !isOwn(it)).forEach(member -> sources.add(streamed(member)));
+    }
+
+    /** Adds the latest snapshot with the changes that were recorded after it, if the choice needs them. */
+    Optional<Source> addChanges(DataChoice choice) {
+        Optional<Candidate> base =
+                choice.latestSnapshot().filter(it -> choice.wish().takesChanges());
+        if (base.isEmpty()) {
+            return Optional.empty();
+        }
+        ReplaySources recorded = recorded(choice.wish().until()).orElseThrow();
+        try {
+            long last = recorded.lastAfter(base.get())
+                    .map(ChangeFile::last)
+                    .orElse(base.get().version().revision());
+            Optional<Source> replayed =
+                    choice.needsChanges(base.get(), last) ? recorded.addTo(base.get()) : Optional.empty();
+            replayed.ifPresent(it -> sources.add(0, it));
+            return replayed;
+        } catch (IOException e) {
+            gaps.add("cannot list the recorded changes (" + FileErrors.describe(e) + ")");
+            return Optional.empty();
+        }
+    }
+
+    /** Notes which clusters have recorded changes, because their snapshots may be missing. */
+    void addFirstChanges(Moment until) {
+        Optional<Snapshots> snapshots = site.snapshots(seen).filter(it -> storeFailure.isEmpty());
+        try {
+            if (snapshots.isPresent()) {
+                for (ClusterId cluster : snapshots.get().recordedClusters()) {
+                    addFirstChange(snapshots.get(), cluster, until);
+                }
+            }
+        } catch (IOException e) {
+            gaps.add("cannot tell whether a later cluster has recorded changes (" + FileErrors.describe(e) + ")");
+        }
+    }
+
+    private void addFirstChange(Snapshots snapshots, ClusterId cluster, Moment until) throws IOException {
+        boolean hasSnapshot = storedSnapshots.stream()
+                .anyMatch(it -> it.candidate().version().cluster().equals(Optional.of(cluster)));
+        if (hasSnapshot && until.isLatest()) {
+            return; // It is not missing. In an earlier backup, its first file follows all that were pruned.
+        }
+        try {
+            snapshots
+                    .changesOf(cluster)
+                    .first()
+                    .ifPresent(
+                            file -> firstChanges.add(new DataVersion(Optional.of(cluster), file.first(), file.at())));
+        } catch (IOException e) {
+            if (!hasSnapshot) {
+                throw e;
+            }
+            damaged.add("Cannot tell when the changes of cluster " + cluster + " begin: " + FileErrors.describe(e));
+        }
+    }
+
+    /** The last file with recorded changes that some data of this group lacks. */
+    Optional<ChangeFile> lastChangesAfter(Candidate chosen) {
+        Optional<ReplaySources> recorded = recorded(Moment.LATEST).filter(it -> storeFailure.isEmpty());
+        try {
+            return recorded.isEmpty() ? Optional.empty() : recorded.get().lastAfter(chosen);
+        } catch (IOException e) {
+            return Optional.empty(); // It is only for a hint. addChanges reports it if the changes are wanted.
+        }
+    }
+
+    /** A snapshot with the changes that continue it up to a moment, as far as they can be read. */
+    Candidate continued(Candidate snapshot, Moment until) {
+        try {
+            return recorded(until)
+                    .orElseThrow()
+                    .addTo(snapshot)
+                    .map(Source::candidate)
+                    .filter(it -> it.version().revision() > snapshot.version().revision())
+                    .orElse(snapshot);
+        } catch (IOException e) {
+            return snapshot; // It is only for a hint.
+        }
+    }
+
+    private Optional<ReplaySources> recorded(Moment until) {
+        return site.snapshots(seen)
+                .map(snapshots -> new ReplaySources(site, workspace, snapshots, List.copyOf(storedSnapshots), until));
+    }
+
+    KnownData known() {
+        return new KnownData(
+                sources.stream().map(Source::candidate).toList(), unreadable, unlisted, gaps, firstChanges);
+    }
+
+    /** For the operator: what cannot be used, such as a database on this node, although it hides no newer data. */
+    List<String> damaged() {
+        return damaged;
+    }
+
+    Optional<IOException> storeFailure() {
+        return storeFailure;
+    }
+
+    /** By a snapshot's id, an instance's id, or the path of a database. */
+    Optional<Source> find(String name) {
+        String path = Path.of(name).toAbsolutePath().normalize().toString();
+        boolean isPresent = path.equals(data.presentDatabase().toString());
+        return sources.stream()
+                .filter(it ->
+                        List.of(name, path).contains(it.candidate().name()) || (isPresent && isOwn(it.candidate())))
+                .findFirst();
+    }
+
+    private boolean isOwn(Candidate member) {
+        return member.name().equals(seen.self().id().value());
+    }
+
+    private void addSnapshots() {
+        Optional<Snapshots> snapshots = site.snapshots(seen);
+        try {
+            if (snapshots.isPresent()) {
+                StoredSources stored = StoredSources.in(snapshots.get());
+                sources.addAll(stored.readable());
+                storedSnapshots.addAll(stored.readable());
+                unreadable.putAll(stored.unreadable());
+                unlisted.putAll(stored.unlisted());
+            }
+        } catch (IOException e) {
+            storeFailure = Optional.of(e);
+            gaps.add("cannot list the snapshots (" + FileErrors.describe(e) + ")");
+        }
+    }
+
+    /** The members of the group whose etcd reports its revision, also that of this node. */
+    static List<Candidate> running(Site site, Observation seen) {
+        Map<InstanceId, Address> nodes =
+                new LinkedHashMap<>(Map.of(seen.self().id(), seen.self().address()));
+        seen.otherInstances().forEach(other -> other.address().ifPresent(address -> nodes.put(other.id(), address)));
+        List<Candidate> running = new ArrayList<>();
+        nodes.forEach((id, address) -> {
+            if (seen.peers().get(address) instanceof MemberWithData member) {
+                site.revision(address)
+                        .ifPresent(revision -> running.add(Candidate.running(id, member, revision, seen)));
+            }
+        });
+        return running;
+    }
+
+    /** See {@link Database#usersVersion}. Only the database tells it for a snapshot, which is fetched for that. */
+    OptionalLong usersVersion(Candidate of) {
+        if (of.kind() == Kind.RUNNING_MEMBER) {
+            return site.usersVersion(addressOf(of));
+        }
+        try {
+            return switch (of.kind()) {
+                case OUT_OF_REACH -> OptionalLong.empty();
+                case DATABASE -> usersVersionIn(isOwn(of) ? data.presentDatabase() : Path.of(of.name()));
+                default -> fetchUsersVersion(find(of.name()).orElseThrow());
+            };
+        } catch (IOException | CommandFailed e) {
+            return OptionalLong.empty(); // The plan says so.
+        }
+    }
+
+    private OptionalLong fetchUsersVersion(Source source) throws IOException, CommandFailed {
+        String name = source.candidate().description();
+        Path file = workspace.file("users");
+        try (InputStream opened = source.opener().open();
+                InputStream stream =
+                        site.progress("Reading the users of " + name).reading(opened, source.size())) {
+            return usersVersionIn(
+                    SnapshotFile.unpack(name, stream, file, workspace.room()).path());
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private static OptionalLong usersVersionIn(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return OptionalLong.of(Database.usersVersion(file.authRevision(), file.requiresLogin()));
+        }
+    }
+
+    private Address addressOf(Candidate member) {
+        return isOwn(member)
+                ? seen.self().address()
+                : seen.group()
+                        .find(new InstanceId(member.name()))
+                        .flatMap(Instance::address)
+                        .orElseThrow();
+    }
+
+    private Source streamed(Candidate member) {
+        Address address = addressOf(member);
+        return Source.of(member, () -> {
+            try {
+                return site.snapshotOf(address).data();
+            } catch (EtcdException e) {
+                throw new IOException("cannot get a snapshot from the etcd at " + address + ": " + e.getMessage(), e);
+            }
+        });
+    }
+
+    /** The present data, and the last that was set aside, for example by a restore that was interrupted. */
+    private void addOwnData(Optional<Candidate> running) throws IOException {
+        Path present = data.presentDatabase();
+        if (running.isPresent()) {
+            Candidate own = running.get();
+            // Without quorum nothing changes in the file, so a copy is whole.
+            sources.add(
+                    own.kind() == Kind.RUNNING_MEMBER
+                            ? streamed(own)
+                            : Source.of(own, () -> Files.newInputStream(present)));
+        } else if (Files.isRegularFile(present)) {
+            addDatabase(present, OWN, seen.dataDirectory().cluster());
+        }
+        for (Path old : data.oldDatabases()) {
+            if (addDatabase(old, "the data that was set aside in " + old, data.clusterOf(old))) {
+                return;
+            }
+        }
+    }
+
+    /** Returns whether it can be used. */
+    private boolean addDatabase(Path database, String description, Optional<ClusterId> cluster) {
+        try {
+            long revision = revisionOf(database);
+            DataVersion version = new DataVersion(
+                    cluster, revision, Files.getLastModifiedTime(database).toInstant());
+            // An etcd that has never served leaves a database without a revision.
+            if (revision > 0) {
+                Candidate candidate =
+                        new Candidate(database.toString(), description, Kind.DATABASE, version, List.of());
+                sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
+            }
+            return revision > 0;
+        } catch (DamagedSnapshot e) {
+            damaged.add("Skipping a database, because " + e.getMessage());
+        } catch (IOException e) {
+            gaps.add("cannot examine " + database + " (" + FileErrors.describe(e) + ")");
+        }
+        return false;
+    }
+
+    /** etcd may start at any moment and lock its database, and the tool would then wait forever. */
+    private long revisionOf(Path database) throws IOException {
+        if (!database.equals(data.presentDatabase())) {
+            return tool.revision(database.toString(), database);
+        }
+        Path copy = workspace.copy(database);
+        try {
+            return tool.revision(database.toString(), copy);
+        } finally {
+            Files.delete(copy);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The directory in which one run fetches and tries data. It is on etcd's disk, so that only a rename is left. Closing it deletes it. */
+final class Workspace implements Closeable {
+
+    /** For the logs of two etcds, and so that the etcd of this node can go on. */
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
+    private final Path parent;
+    private Optional<ScratchDirectory> directory = Optional.empty();
+
+    Workspace(Path parent) {
+        this.parent = parent;
+    }
+
+    Path file(String name) throws IOException {
+        if (directory.isEmpty()) {
+            directory = Optional.of(ScratchDirectory.in(Files.createDirectories(parent)));
+        }
+        return directory.get().path().resolve(name);
+    }
+
+    /** The largest database that fits. A restore needs it twice at a time. */
+    long room() throws IOException {
+        return (Files.getFileStore(file("")).getUsableSpace() - SPARE_BYTES) / 2;
+    }
+
+    void requireRoom(String name, long size) throws IOException {
+        long missing = 2 * (size - room());
+        if (missing > 0) {
+            throw new IOException(name + " needs " + Describe.megabytes(missing + 999_999) + " more free space in "
+                    + parent.getParent()
+                    + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
+        }
+    }
+
+    Path copy(Path file) throws IOException {
+        requireRoom(file.toString(), Files.size(file));
+        return Files.copy(file, file("copy"), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    Path copyTree(Path from, String name) throws IOException {
+        Path to = file(name);
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        return to;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (directory.isPresent()) {
+            directory.get().close();
+        }
+        try {
+            Files.deleteIfExists(parent);
+        } catch (DirectoryNotEmptyException e) {
+            // A restore is under way.
+        }
+    }
+}

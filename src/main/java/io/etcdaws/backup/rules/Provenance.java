@@ -1,0 +1,69 @@
+package io.etcdaws.backup.rules;
+
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Which member a snapshot is from, and whether its data can be trusted. All times are the store's.
+ *
+ * @param member empty if an earlier version has saved it
+ * @param agreedAt when the member had last agreed with a majority, as far as its node knew
+ * @param suspect whether the member was found to differ, and had not agreed since this snapshot
+ */
+public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, boolean suspect) {
+    public static final Provenance UNKNOWN = new Provenance(Optional.empty(), Optional.empty(), false);
+
+    /** Follows "because". */
+    public static final String WHY_SUSPECT =
+            "the data of the member that saved it was found to differ from that of the majority";
+
+    /** S3 tells its time in whole seconds. */
+    private static final Duration INACCURACY = Duration.ofSeconds(2);
+
+    /** Of a member that has last agreed at this time, if that is known. */
+    public static Provenance agreed(Optional<Instant> at) {
+        return new Provenance(Optional.empty(), at, false);
+    }
+
+    /** Of this node's member, for a snapshot that is saved even if it differs. */
+    public static Provenance of(Observation seen, Agreement agreement) {
+        return seen.identity().filter(agreement::differs).isPresent() ? UNKNOWN.asSuspect() : UNKNOWN;
+    }
+
+    public Provenance savedBy(MemberId saver) {
+        return new Provenance(Optional.of(saver), agreedAt, suspect);
+    }
+
+    /** Whether a member that differs now has saved these changes before it last agreed. Without a time, it never did. */
+    public static boolean isTrusted(ChangeFile saved, Optional<Instant> agreedAt) {
+        return agreedAt.filter(saved.at()::isBefore).isPresent();
+    }
+
+    /** What a mark says about recorded changes. */
+    public static String describeSuspect(ChangeFile revisions) {
+        return "the recorded revisions " + revisions.first() + " to " + revisions.last()
+                + " are suspect, because the data of the member that they came from was found to differ from that of the majority";
+    }
+
+    public Provenance asSuspect() {
+        return new Provenance(member, agreedAt, true);
+    }
+
+    /**
+     * From when on the snapshots of a member that differs are suspect.
+     *
+     * @param remembered when it last agreed. A process that has just started does not know that, but the snapshots do
+     */
+    public static Instant suspectFrom(Optional<Instant> remembered, List<Provenance> ofItsSnapshots) {
+        return Stream.concat(remembered.stream(), ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
+                .max(Instant::compareTo)
+                .map(last -> last.minus(INACCURACY))
+                .orElse(Instant.MIN);
+    }
+}

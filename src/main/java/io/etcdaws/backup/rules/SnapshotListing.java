@@ -1,0 +1,55 @@
+package io.etcdaws.backup.rules;
+
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The snapshots of its cluster that a node has last seen in the store. The store's clock decides when the next one is due, so that all
+ * nodes agree.
+ *
+ * @param at when the store was listed, on the monotonic clock
+ * @param ahead how far the store's clock is ahead of this node's
+ * @param sawNewAt when a listing last had a new snapshot, on the monotonic clock
+ */
+public record SnapshotListing(
+        Instant at, Duration ahead, List<SnapshotId> ids, Optional<SnapshotPoint> newest, Instant sawNewAt) {
+    public static final SnapshotListing NONE =
+            new SnapshotListing(Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Instant.MAX);
+
+    public SnapshotListing next(
+            Instant now, Duration storeAhead, List<SnapshotId> listed, Optional<SnapshotPoint> latest) {
+        return new SnapshotListing(
+                now, storeAhead, listed, latest, ids.containsAll(listed) && !equals(NONE) ? sawNewAt : now);
+    }
+
+    /** After snapshots were marked as suspect. */
+    public SnapshotListing withoutNewest() {
+        return new SnapshotListing(at, ahead, ids, Optional.empty(), sawNewAt);
+    }
+
+    public boolean isDue(SnapshotTurn turn, Duration interval, Instant wallClock, Instant now) {
+        return (!isUpToDate(interval, wallClock) && turn.hasCome(wallClock.plus(ahead), interval))
+                || turn.isOverdue(sinceNew(now), interval);
+    }
+
+    /** Whether it has the snapshot that was due last. */
+    public boolean isUpToDate(Duration interval, Instant wallClock) {
+        Instant due = SnapshotTurn.lastDue(wallClock.plus(ahead), interval);
+        return newest.filter(snapshot -> !snapshot.id().at().isBefore(due)).isPresent();
+    }
+
+    public Duration sinceNew(Instant now) {
+        return now.isBefore(sawNewAt) ? Duration.ZERO : Duration.between(sawNewAt, now);
+    }
+
+    /** The time against which the newest snapshot's age counts. After a clock has stepped back, it is older than its name says. */
+    public Instant storeTime(Instant wallClock, Instant now) {
+        Instant byClock = wallClock.plus(ahead);
+        return newest.map(it -> it.takenAt().plus(sinceNew(now)))
+                .filter(byClock::isBefore)
+                .orElse(byClock);
+    }
+}

@@ -1,0 +1,120 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Data that a restore could use.
+ *
+ * @param name what the operator types to restore it: a snapshot's id, an instance's id, or a path
+ * @param description what it is, for people
+ * @param members those of its cluster, as far as they are known
+ */
+public record Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members) {
+    public enum Kind {
+        /** In the group's store. */
+        SNAPSHOT,
+        /** A snapshot with the changes that were recorded after it. */
+        CHANGES,
+        /** The state that a restore saved before it replaced a cluster. Somebody wanted to get rid of it. */
+        BEFORE_RESTORE,
+        /** In the group's store, but from a member whose data differed, see {@code Provenance}. */
+        SUSPECT,
+        /** A database on this node's disk. */
+        DATABASE,
+        /** An etcd that provides a snapshot, on this node or another one. It needs no quorum for that. */
+        RUNNING_MEMBER,
+        /** On another node, whose etcd reports its revision but provides no snapshot. */
+        OUT_OF_REACH,
+        /** A file, or a snapshot of another group, that the operator has named. */
+        GIVEN
+    }
+
+    /** A member as a snapshot describes it. */
+    public record KnownMember(String name, Address address) {
+        public static KnownMember of(Member member) {
+            return new KnownMember(member.name(), member.peerUrls().get(0).host());
+        }
+
+        /** An address only counts if the name says nothing, because a new instance may have got it. */
+        boolean isOn(Instance instance) {
+            return InstanceId.fromName(name).map(instance.id()::equals).orElseGet(() -> instance.isAt(address));
+        }
+
+        /** A DNS name that EC2 does not know may lead to any instance. */
+        boolean mayBeAnywhereIn(Group group) {
+            return InstanceId.fromName(name).isEmpty()
+                    && address.isName()
+                    && group.instances().stream().noneMatch(this::isOn);
+        }
+    }
+
+    public Candidate {
+        members = List.copyOf(members);
+    }
+
+    /** The data of an etcd that has reported its revision. One that etcd has found to be corrupt is never fetched. */
+    public static Candidate running(InstanceId on, PeerState.MemberWithData member, long revision, Observation seen) {
+        boolean provides = member instanceof PeerState.Serving serving
+                && !serving.database().corrupt();
+        boolean own = seen.isSelf(on);
+        return new Candidate(
+                on.value(),
+                own ? "this node's own data" : "the data on " + on,
+                provides ? Kind.RUNNING_MEMBER : own ? Kind.DATABASE : Kind.OUT_OF_REACH,
+                new DataVersion(Optional.of(member.cluster()), revision, seen.now()),
+                member.members().stream()
+                        .filter(it -> !it.peerUrls().isEmpty())
+                        .map(KnownMember::of)
+                        .toList());
+    }
+
+    /** The way to this data, if it cannot be restored on this node. */
+    public Optional<String> whyOutOfReach() {
+        return kind == Kind.OUT_OF_REACH
+                ? Optional.of("this node cannot fetch " + this + ". To restore it, run the command on " + name)
+                : Optional.empty();
+    }
+
+    /** The same snapshot, found in the location of a group. Its members may serve on: a copy of their data does not replace them. */
+    public Candidate ofGroup(String group) {
+        return new Candidate(name, description + " of group " + group, Kind.GIVEN, version, List.of());
+    }
+
+    /** The same, after its file was read. */
+    public Candidate at(long revision) {
+        return new Candidate(
+                name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members);
+    }
+
+    /** This snapshot with the recorded changes up to a revision, which was seen at that time. */
+    public Candidate withChanges(long revision, Optional<Instant> at) {
+        Instant reached = at.filter(version.at()::isBefore).orElse(version.at());
+        return new Candidate(
+                name + "+changes",
+                description + " and the changes after it",
+                Kind.CHANGES,
+                new DataVersion(version.cluster(), revision, reached),
+                members);
+    }
+
+    public boolean isStored() {
+        return kind == Kind.SNAPSHOT || kind == Kind.CHANGES || kind == Kind.BEFORE_RESTORE || kind == Kind.SUSPECT;
+    }
+
+    @Override
+    public String toString() {
+        return description + " (revision " + version.revision() + ", "
+                + version.at().truncatedTo(ChronoUnit.SECONDS) + ")";
+    }
+}

@@ -1,0 +1,339 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Shell;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which data a restore uses. It never takes older data in silence: it names all that is newer, and without a cluster that serves,
+ * {@code latest} refuses to lose any of it.
+ */
+public record DataChoice(Wish wish, KnownData known, Observation seen) {
+    public static final String ACCEPT_LOSS = "--accept-data-loss";
+
+    /**
+     * What the operator has asked for.
+     *
+     * @param named whether the operator has named the data, and not asked for the latest
+     * @param until the data must not be later than this
+     * @param goesBack whether a cluster that serves is replaced, see {@link #goesBack}
+     * @param replace whether {@code --replace} was given, which gives up the data of nodes that hang
+     */
+    public record Wish(boolean named, Moment until, boolean goesBack, boolean replace, boolean acceptsLoss) {
+        /** With {@code --replace} alone, people go back to the last snapshot. The changes after it have the mistake. */
+        public boolean takesChanges() {
+            return !named && !(goesBack && until.isLatest());
+        }
+
+        /**
+         * Whether a replay may end before a damaged or missing file, or include suspect revisions. The operator is asked, unless {@code --yes} answers for them.
+         */
+        public boolean mayReplayInDoubt(boolean confirmedInAdvance) {
+            return acceptsLoss || !confirmedInAdvance;
+        }
+
+        /** Whether older data is what the operator wants. */
+        boolean isDeliberate() {
+            return named || !until.isLatest() || goesBack;
+        }
+    }
+
+    /**
+     * {@code --replace} means to go back in time only if the cluster serves, or if etcd has found that the data of a member is corrupt.
+     *
+     * @param wentBack whether an interrupted run of the same command did. That run may have stopped the cluster
+     */
+    public static boolean goesBack(boolean replace, boolean wentBack, Observation seen) {
+        boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
+        return replace && (seen.clusters().serves() || isCorrupt(seen) || (wentBack && underWay));
+    }
+
+    private static boolean isCorrupt(Observation seen) {
+        return seen.peers(PeerState.Serving.class)
+                .anyMatch(member -> member.database().corrupt());
+    }
+
+    /** The newest data that this node can get; only snapshots count if the operator wants to go back. */
+    public Optional<Candidate> latest() {
+        Optional<Candidate> latest = latestSnapshot();
+        for (Candidate live : known.candidates()) {
+            boolean usable = live.kind() == Kind.DATABASE || live.kind() == Kind.RUNNING_MEMBER;
+            if (usable && !wish.isDeliberate() && latest.stream().allMatch(best -> isNewer(live, best))) {
+                latest = Optional.of(live);
+            }
+        }
+        return latest;
+    }
+
+    /** Whether changes that were recorded up to a revision may be better than all that runs or lies on a disk, which needs no replay. */
+    public boolean needsChanges(Candidate snapshot, long lastRecorded) {
+        Candidate replayed = snapshot.withChanges(lastRecorded, Optional.empty());
+        return !wish.until().isLatest()
+                || latest().filter(best -> best.isStored() || isNewer(replayed, best))
+                        .isPresent();
+    }
+
+    /** The latest data in the store. */
+    public Optional<Candidate> latestSnapshot() {
+        return latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), wish.until(), seen.tag());
+    }
+
+    /** The tag of that group is not known. */
+    public static Optional<Candidate> latestOfAnotherGroup(List<Candidate> snapshots, Moment until) {
+        return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SNAPSHOT), until, Optional.empty());
+    }
+
+    /** Why a later snapshot of that group than the chosen one is not taken. */
+    public static Optional<String> suspectOfAnotherGroup(List<Candidate> snapshots, Candidate chosen, Moment until) {
+        return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SUSPECT), until, Optional.empty())
+                .filter(it -> it.version().isNewerThan(chosen.version(), Optional.empty()))
+                .map(it -> "the later snapshot " + it + " is suspect, because " + Provenance.WHY_SUSPECT);
+    }
+
+    /** Of the newest cluster, the one with the latest changes, whatever the clocks said. */
+    private static Optional<Candidate> latestOf(Stream<Candidate> all, Moment until, Optional<ClusterTag> tag) {
+        List<Candidate> snapshots = all.filter(until::includes).toList();
+        return DataVersion.newestCluster(
+                        snapshots.stream().map(Candidate::version).toList(), tag)
+                .flatMap(cluster ->
+                        highestOf(snapshots.stream().filter(it -> it.version().isOf(cluster))));
+    }
+
+    /** The state before a restore counts again only if that restore was cancelled, and its cluster was lost later. */
+    private boolean mayBeLatestSnapshot(Candidate data) {
+        boolean survived = seen.tag().stream()
+                .anyMatch(tag -> data.version().cluster().filter(tag::names).isPresent());
+        return data.kind() == Kind.SNAPSHOT
+                || data.kind() == Kind.CHANGES
+                || (data.kind() == Kind.BEFORE_RESTORE && survived && !wish.isDeliberate());
+    }
+
+    private static Optional<Candidate> highestOf(Stream<Candidate> data) {
+        return data.max(Comparator.comparingLong(it -> it.version().revision()));
+    }
+
+    private boolean isNewer(Candidate one, Candidate other) {
+        return one.version().isNewerThan(other.version(), seen.tag());
+    }
+
+    /** What the operator must know before this data is restored. */
+    public List<String> warnings(Candidate chosen) {
+        List<String> lines = new ArrayList<>();
+        known.unreadable().values().forEach(why -> lines.add("Skipping a snapshot, because etcd-aws " + why));
+        known.unlisted()
+                .forEach((id, why) ->
+                        lines.add("Skipping the snapshots of cluster " + id + ", because etcd-aws " + why));
+        known.gaps().forEach(gap -> lines.add("Newer data may exist, because etcd-aws " + gap));
+        missingAfter(chosen).ifPresent(it -> lines.add("This is the data of an earlier cluster: " + it.why()));
+        suspectAfter(chosen).ifPresent(it -> lines.add("Skipping a later snapshot: " + distrust(it)));
+        if (chosen.kind() == Kind.SUSPECT) {
+            lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
+        }
+        // Revisions cannot be compared with those of a file.
+        String lost = chosen.version().cluster().isPresent()
+                ? "Later changes that will be lost: "
+                : "Data that will be replaced: ";
+        newerThan(chosen).forEach(newer -> lines.add(lost + newer));
+        if (wish.goesBack() && newerThan(chosen).findAny().isEmpty()) {
+            lines.add("The cluster serves. Whatever it has that is not in this data will be lost");
+        }
+        if (chosen.kind() == Kind.DATABASE && isCorrupt(seen)) {
+            lines.add(
+                    "etcd has the alarm CORRUPT, so this may be the corrupt copy. To go back to the latest snapshot instead,"
+                            + " run: etcd-aws snapshot restore latest --replace");
+        }
+        List<Instance> unread = known.unreadInstances(chosen, seen);
+        if (!unread.isEmpty()) {
+            lines.add("Cannot read the revision of the data on " + ids(unread) + ", which may have later changes");
+        }
+        forgotten(chosen)
+                .ifPresent(old -> lines.add("An earlier cluster of this group has left a snapshot with more changes: "
+                        + old + ". To restore it instead, run: " + commandFor(old)));
+        return lines;
+    }
+
+    /** A cluster that cannot be listed is reported as such. */
+    private Optional<MissingSnapshots.Finding> missingAfter(Candidate chosen) {
+        boolean isHidden = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
+                .isPresent();
+        return wish.named() || isHidden
+                ? Optional.empty()
+                : new MissingSnapshots(known, seen.tag(), wish.until()).after(chosen.version());
+    }
+
+    private Optional<Candidate> suspectAfter(Candidate chosen) {
+        return highestOf(suspects().filter(it -> isNewer(it, chosen)));
+    }
+
+    private Stream<Candidate> suspects() {
+        return known.candidates().stream()
+                .filter(it -> it.kind() == Kind.SUSPECT)
+                .filter(it -> wish.until().includes(it.version()));
+    }
+
+    private String distrust(Candidate suspect) {
+        return suspect + " is suspect, because " + Provenance.WHY_SUSPECT + ". To restore it nevertheless, run: "
+                + commandFor(suspect);
+    }
+
+    /** All that runs or lies on a disk, and the newest snapshot. */
+    private Stream<Candidate> newerThan(Candidate chosen) {
+        Stream<Candidate> live = known.candidates().stream().filter(it -> !it.isStored());
+        Stream<Candidate> stored = new DataChoice(new Wish(false, Moment.LATEST, false, false, false), known, seen)
+                .latestSnapshot().stream();
+        return Stream.concat(live, stored).filter(it -> isNewer(it, chosen));
+    }
+
+    /** A group that was created again has a new tag, which does not know the cluster that had the data. */
+    private Optional<Candidate> forgotten(Candidate chosen) {
+        return highestOf(known.candidates().stream()
+                .filter(it -> it.kind() == Kind.SNAPSHOT && !wish.named())
+                .filter(it -> !it.version().cluster().equals(chosen.version().cluster()))
+                .filter(it -> !it.version().isKnownTo(seen.tag()))
+                .filter(it -> it.version().revision() > chosen.version().revision()));
+    }
+
+    /** Why this data must not be restored, with the way out; empty if it may. */
+    public Optional<String> objection(Candidate chosen) {
+        if (wish.named() || wish.acceptsLoss()) {
+            return Optional.empty();
+        }
+        Optional<String> why = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
+                .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen))
+                // A cluster that serves is saved before it is replaced.
+                .or(() -> missingAfter(chosen)
+                        .filter(it ->
+                                it.proven() && !(wish.goesBack() && wish.until().isLatest()))
+                        .map(it -> it.why() + ". Check snapshot.location, and put that cluster's snapshots back"));
+        return why.map(it -> withWayOut(it, chosen));
+    }
+
+    /** The same for a member of its cluster that was detached, or that is missing from an answer of AWS. */
+    public Optional<String> objection(Candidate chosen, Address outside, long revision) {
+        if (wish.isDeliberate()
+                || wish.acceptsLoss()
+                || revision <= chosen.version().revision()) {
+            return Optional.empty();
+        }
+        return Optional.of(withWayOut(
+                "newer data exists at " + outside + " (revision " + revision
+                        + "), but AWS lists no such instance in the group."
+                        + " If it is in the group, run this command again. Otherwise restore a snapshot of that member",
+                chosen));
+    }
+
+    private String withWayOut(String why, Candidate chosen) {
+        return why + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS + ", or run: "
+                + commandFor(chosen);
+    }
+
+    /** If there is no {@link #latest} data: why that may not be the whole truth. */
+    public Optional<String> whyNoneIsUsable() {
+        return highestOf(known.candidates().stream()
+                        .filter(it -> it.kind() == Kind.OUT_OF_REACH && !wish.isDeliberate()))
+                .flatMap(Candidate::whyOutOfReach)
+                .or(() -> highestOf(suspects()).map(this::distrust))
+                .or(() -> known.whyIncomplete()
+                        .map(why -> "found no data to restore. Name a file, or correct this: etcd-aws " + why));
+    }
+
+    private Optional<String> loss(Candidate chosen) {
+        return highestOf(newerThan(chosen))
+                .flatMap(Candidate::whyOutOfReach)
+                .map(why -> "newer data exists, but " + why)
+                .or(() -> known.gaps().stream().findFirst().map(gap -> "newer data may exist, because etcd-aws " + gap))
+                .or(() -> suspectAfter(chosen).map(it -> "newer data exists, but " + distrust(it)))
+                .or(() -> possibleLoss(chosen));
+    }
+
+    /** Nodes that have given up their data for an earlier restore cannot start it any more. */
+    private Optional<String> possibleLoss(Candidate chosen) {
+        List<InstanceId> fenced = seen.tag()
+                .flatMap(ClusterTag::restore)
+                .map(ClusterTag.PendingRestore::fenced)
+                .orElse(List.of());
+        List<Instance> unread = known.unreadInstances(chosen, seen).stream()
+                .filter(instance -> !fenced.contains(instance.id()))
+                .filter(instance -> !wish.replace()
+                        || seen.etcdOn(instance).filter(PeerState::isQuiet).isPresent())
+                .toList();
+        return unread.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        ids(unread) + " may have newer data, but no etcd answers there. Start the instance and its etcd"
+                                + " (systemctl start etcd), or terminate it if its data is lost. Then run this command again");
+    }
+
+    /** Data that has got later changes since the plan was made, although the operator wants the latest. */
+    public Optional<Candidate> overtaking(Candidate chosen, Supplier<List<Candidate>> running) {
+        if (wish.isDeliberate()) {
+            return Optional.empty();
+        }
+        return running.get().stream()
+                .filter(now -> isNewer(now, chosen))
+                .filter(now -> known.candidates().stream()
+                        .noneMatch(shown -> shown.name().equals(now.name()) && !isNewer(now, shown)))
+                .findFirst();
+    }
+
+    /** The data to offer if the chosen one proves to be damaged. */
+    public Optional<Candidate> nextAfter(Candidate damaged) {
+        Wish next = new Wish(false, wish.until(), wish.goesBack(), wish.replace(), false);
+        List<Candidate> older = known.without(damaged).candidates().stream()
+                .filter(it -> !wish.named() || !isNewer(it, damaged))
+                .toList();
+        return new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen).latest();
+    }
+
+    /** Up to where the changes after an earlier snapshot stand in for a damaged one; empty if no changes are wanted. */
+    public Optional<Moment> replayInsteadOf(Candidate damaged, Candidate earlier) {
+        if (earlier.kind() != Kind.SNAPSHOT) {
+            return Optional.empty();
+        }
+        return wish.takesChanges()
+                ? Optional.of(wish.until())
+                : Optional.of(Moment.atRevision(damaged.version().revision()))
+                        .filter(it -> damaged.version()
+                                .cluster()
+                                .equals(earlier.version().cluster()));
+    }
+
+    public String commandFor(Candidate data) {
+        return command(
+                data.kind() == Kind.CHANGES
+                        ? "latest" + momentOf(data.version()).asOption()
+                        : Shell.quote(data.name()));
+    }
+
+    /** A revision needs no proof, but a later cluster may have the same one. */
+    private Moment momentOf(DataVersion data) {
+        Moment exact = Moment.atRevision(data.revision());
+        boolean isOfOther = latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), exact, seen.tag())
+                .filter(it -> !it.version().cluster().equals(data.cluster()))
+                .isPresent();
+        return isOfOther ? Moment.at(data.at()) : exact;
+    }
+
+    private String command(String source) {
+        return "etcd-aws snapshot restore " + source + (wish.replace() ? " --replace" : "");
+    }
+
+    private static String ids(List<Instance> instances) {
+        return instances.stream().map(it -> it.id().value()).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,41 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether restored keys are those of the cluster. The member that saved a snapshot always agrees with it, even if its data is wrong.
+ * So another member must confirm it.
+ *
+ * @param savedBy empty if the snapshot does not say
+ */
+public record DrillCheck(ClusterView view, Optional<MemberId> savedBy) {
+    public enum Result {
+        SAME,
+        DIFFERENT,
+        NOT_COMPARED
+    }
+
+    /** The voters to ask. A single one has nobody to confirm it. */
+    public List<Member> witnesses() {
+        return view.voters().stream()
+                .filter(voter -> isAlone() || !savedBy.equals(Optional.of(voter.id())))
+                .toList();
+    }
+
+    /** One witness with other keys may be the damaged one, so the member that saved counts against it. */
+    public Result of(int agreeing, int differing) {
+        int votes = agreeing + (savedBy.isPresent() && !isAlone() ? 1 : 0);
+        if (votes > differing && votes >= (isAlone() ? 1 : 2)) {
+            return Result.SAME;
+        }
+        return differing > 0 ? Result.DIFFERENT : Result.NOT_COMPARED;
+    }
+
+    private boolean isAlone() {
+        return view.voters().size() == 1;
+    }
+}

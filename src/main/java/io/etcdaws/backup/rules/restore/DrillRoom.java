@@ -1,0 +1,17 @@
+package io.etcdaws.backup.rules.restore;
+
+/** How much free space a drill needs for a database of this size. It has the database twice at a time. */
+public record DrillRoom(long size) {
+
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+    private static final long FOR_ETCDS_LOG = 1024L * 1024 * 1024;
+
+    public long onAnotherDisk() {
+        return 2 * size + SPARE_BYTES;
+    }
+
+    /** etcd must still be able to defragment its database, or to receive one from the leader. */
+    public long onEtcdsDisk() {
+        return onAnotherDisk() + size * 10 / 9 + FOR_ETCDS_LOG;
+    }
+}

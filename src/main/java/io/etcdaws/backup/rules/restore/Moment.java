@@ -1,0 +1,71 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The point in a cluster's history that an operator asks for: a time, a revision, or neither for the end. A time selects data only after
+ * {@code MomentProof} has found its revision.
+ *
+ * @param cluster the one that served at the time
+ * @param later the snapshots that were saved after the time. One with the same revision may have other users
+ */
+public record Moment(
+        Optional<Instant> time, OptionalLong revision, Optional<ClusterId> cluster, Set<DataVersion> later) {
+    public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.empty());
+
+    public Moment(Optional<Instant> time, OptionalLong revision) {
+        this(time, revision, Optional.empty(), Set.of());
+    }
+
+    public static Moment at(Instant time) {
+        return new Moment(Optional.of(time), OptionalLong.empty());
+    }
+
+    public static Moment atRevision(long revision) {
+        return new Moment(Optional.empty(), OptionalLong.of(revision));
+    }
+
+    public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataVersion> later) {
+        return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later);
+    }
+
+    public boolean isLatest() {
+        return equals(LATEST);
+    }
+
+    /** Whether a revision belongs to the state of this moment. */
+    public boolean includes(long other) {
+        if (time.isPresent() && revision.isEmpty()) {
+            throw new IllegalStateException("the revision of " + time.get() + " is not proven");
+        }
+        return other <= revision.orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether changes that end at this revision fall short of it. */
+    public boolean isBeyond(long reached) {
+        return reached < revision.orElse(0);
+    }
+
+    boolean includes(DataVersion data) {
+        return includesKeysOf(data) && !later.contains(data);
+    }
+
+    /** A replay may end with the same revision and time as a later snapshot. */
+    boolean includes(Candidate data) {
+        return data.kind() == Candidate.Kind.CHANGES ? includesKeysOf(data.version()) : includes(data.version());
+    }
+
+    private boolean includesKeysOf(DataVersion data) {
+        return includes(data.revision()) && cluster.stream().allMatch(data::isOf);
+    }
+
+    /** As the operator types it, after a space; empty for the latest. */
+    public String asOption() {
+        return time.map(it -> " --at " + it).orElse(revision.isPresent() ? " --revision " + revision.getAsLong() : "");
+    }
+}

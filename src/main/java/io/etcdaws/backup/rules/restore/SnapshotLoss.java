@@ -1,0 +1,52 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.FileVersion;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Tells a loss of snapshots from their pruning, which overwrites nothing, and keeps the newest ones and those of the last day. */
+public final class SnapshotLoss {
+
+    private static final Duration TOO_YOUNG_TO_PRUNE = Duration.ofHours(12);
+    private static final Duration BETWEEN_INCIDENTS = Duration.ofHours(1);
+
+    private SnapshotLoss() {}
+
+    /**
+     * When the last series of losses began.
+     *
+     * @param files all versions of the descriptions and the data of a group's snapshots
+     * @param saved when descriptions were written
+     */
+    public static Optional<Instant> began(List<FileVersion> files, List<Instant> saved) {
+        List<Instant> times = saved.stream().distinct().sorted().toList();
+        return files.stream()
+                .flatMap(file -> file.ended().filter(end -> !mayBePruned(file, end, times)).stream())
+                .sorted(Comparator.reverseOrder())
+                .reduce((later, earlier) -> earlier.plus(BETWEEN_INCIDENTS).isAfter(later) ? earlier : later);
+    }
+
+    /** Why older data must not stand in for the latest; empty if somebody agrees to that. */
+    public static Optional<String> objection(
+            Candidate chosen, boolean latestIsLost, DataChoice.Wish wish, boolean confirmedInAdvance) {
+        return latestIsLost && !wish.mayReplayInDoubt(confirmedInAdvance)
+                ? Optional.of("the newest files of the backup are lost. Nothing was changed. To take " + chosen
+                        + " anyway, add " + DataChoice.ACCEPT_LOSS)
+                : Optional.empty();
+    }
+
+    /** The first description after a file may be its own. */
+    private static boolean mayBePruned(FileVersion file, Instant end, List<Instant> saved) {
+        return !file.overwritten()
+                && file.written().plus(TOO_YOUNG_TO_PRUNE).isBefore(end)
+                && saved.stream()
+                        .filter(file.written()::isBefore)
+                        .skip(1)
+                        .findFirst()
+                        .filter(second -> !second.isAfter(end))
+                        .isPresent();
+    }
+}

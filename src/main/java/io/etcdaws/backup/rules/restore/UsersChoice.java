@@ -1,0 +1,72 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.etcd.Database;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Of data with the same revision, the one with
+ * the latest users is taken. Later users in other data are named.
+ */
+public record UsersChoice(Candidate data, List<String> warnings) {
+    private static final long NEVER_CHANGED = Database.usersVersion(1, false);
+
+    /**
+     * Compares the data with the highest revision with all that runs or lies on a disk.
+     *
+     * @param versions empty if one cannot be read. The chosen data is only asked for if it matters, because that may fetch a snapshot
+     */
+    public static UsersChoice of(Candidate chosen, DataChoice choice, Function<Candidate, OptionalLong> versions) {
+        List<String> warnings = new ArrayList<>();
+        Map<Candidate, Long> rivals = new LinkedHashMap<>();
+        for (Candidate rival : rivalsOf(chosen, choice)) {
+            OptionalLong version = versions.apply(rival);
+            if (version.isEmpty()) {
+                warnings.add(unreadable(rival));
+            } else if (version.getAsLong() > NEVER_CHANGED) {
+                rivals.put(rival, version.getAsLong());
+            }
+        }
+        if (rivals.isEmpty()) {
+            return new UsersChoice(chosen, warnings);
+        }
+        OptionalLong ofChosen = versions.apply(chosen);
+        if (ofChosen.isEmpty()) {
+            return new UsersChoice(chosen, List.of(unreadable(chosen)));
+        }
+        Map.Entry<Candidate, Long> best = rivals.entrySet().stream()
+                .filter(it -> it.getValue() > ofChosen.getAsLong() && hasSameKeys(it.getKey(), chosen))
+                .filter(it -> it.getKey().whyOutOfReach().isEmpty())
+                .max(Map.Entry.comparingByValue())
+                .orElse(Map.entry(chosen, ofChosen.getAsLong()));
+        rivals.entrySet().stream()
+                .filter(it -> it.getValue() > best.getValue())
+                .forEach(it -> warnings.add(
+                        "Later changes of users or roles will be lost. Make them again after the restore. They are in "
+                                + it.getKey()));
+        return new UsersChoice(best.getKey(), warnings);
+    }
+
+    /** A replay has the users of its snapshot, so data with a lower revision can have later ones. */
+    private static List<Candidate> rivalsOf(Candidate chosen, DataChoice choice) {
+        return choice.known().candidates().stream()
+                .filter(it -> !choice.wish().isDeliberate() && !it.isStored() && !it.equals(chosen))
+                .filter(it ->
+                        it.version().cluster().filter(chosen.version()::isOf).isPresent())
+                .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == Candidate.Kind.CHANGES)
+                .toList();
+    }
+
+    private static boolean hasSameKeys(Candidate one, Candidate other) {
+        return one.version().revision() == other.version().revision();
+    }
+
+    private static String unreadable(Candidate data) {
+        return "Cannot compare the users and roles of " + data
+                + ". If they have changed lately, check them after the restore";
+    }
+}

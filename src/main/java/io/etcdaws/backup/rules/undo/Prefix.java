@@ -1,0 +1,40 @@
+package io.etcdaws.backup.rules.undo;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The beginning of keys. A {@code *} in it stands for any bytes but a slash.
+ *
+ * @param parts what is before, between and after the stars
+ */
+public record Prefix(List<Key> parts, Pattern pattern) {
+    /** An {@link IllegalArgumentException} says what is wrong with the text. */
+    public static Prefix parse(String text) {
+        if (text.isEmpty()) {
+            // Otherwise a variable that a script did not set would select everything.
+            throw new IllegalArgumentException("a prefix cannot be empty. Write '*' for all keys");
+        }
+        List<Key> parts = Stream.of(text.split("\\*+", -1))
+                .map(part -> new Key(Escapes.unescape(part)))
+                .toList();
+        String pattern = parts.stream().map(part -> Pattern.quote(part.bytes())).collect(Collectors.joining("[^/]*"));
+        return new Prefix(parts, Pattern.compile(pattern));
+    }
+
+    boolean matches(Key key) {
+        return pattern.matcher(key.bytes()).lookingAt();
+    }
+
+    /** All keys that match begin with this. */
+    Key beginning() {
+        return parts.get(0);
+    }
+
+    @Override
+    public String toString() {
+        return parts.stream().map(Key::toString).collect(Collectors.joining("*"));
+    }
+}

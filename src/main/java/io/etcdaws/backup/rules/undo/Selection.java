@@ -1,0 +1,70 @@
+package io.etcdaws.backup.rules.undo;
+
+import io.etcdaws.model.Shell;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The keys that a command line names: one key, and those with one of the prefixes but none of the exceptions. */
+public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> exceptions) {
+    /** As the first key of a range and as its end, it means that there is no limit. */
+    private static final Key OPEN = new Key("\0");
+
+    private static final char HIGHEST_BYTE = 0xff;
+
+    /** As etcd takes it: the end is not included. */
+    public record Range(Key first, Key end) {}
+
+    public boolean contains(Key other) {
+        return !other.bytes().isEmpty()
+                && (key.filter(other::equals).isPresent() || (matches(prefixes, other) && !matches(exceptions, other)));
+    }
+
+    private static boolean matches(List<Prefix> any, Key other) {
+        return any.stream().anyMatch(prefix -> prefix.matches(other));
+    }
+
+    /** They have all selected keys, and perhaps others. They are sorted, and do not overlap. */
+    public List<Range> ranges() {
+        List<Key> all = prefixes.stream().map(Prefix::beginning).distinct().toList();
+        Stream<Range> ofPrefixes = all.stream()
+                .filter(it -> all.stream().noneMatch(other -> !other.equals(it) && it.startsWith(other)))
+                .map(it -> new Range(it.bytes().isEmpty() ? OPEN : it, endOf(it)));
+        Stream<Range> ofKey = key.stream()
+                .filter(it -> all.stream().noneMatch(it::startsWith))
+                .map(it -> new Range(it, new Key(it.bytes() + "\0")));
+        return Stream.concat(ofPrefixes, ofKey)
+                .sorted(Comparator.comparing(Range::first))
+                .toList();
+    }
+
+    /** What may have been meant, if only a key is named. */
+    public Optional<Selection> keyAsPrefix() {
+        return key.filter(any -> prefixes.isEmpty())
+                .map(it -> new Selection(Optional.empty(), List.of(Prefix.parse(it.toString())), List.of()));
+    }
+
+    private static Key endOf(Key prefix) {
+        String bytes = prefix.bytes();
+        for (int last = bytes.length() - 1; last >= 0; last--) {
+            if (bytes.charAt(last) < HIGHEST_BYTE) {
+                return new Key(bytes.substring(0, last) + (char) (bytes.charAt(last) + 1));
+            }
+        }
+        return OPEN;
+    }
+
+    /** The command that puts these keys back as they were at a revision. */
+    public String undoCommand(long revision, boolean deletesNew) {
+        return "etcd-aws undo" + key.map(it -> " " + it.quoted()).orElse("") + options("--prefix", prefixes)
+                + options("--except", exceptions) + " --revision " + revision + (deletesNew ? " --delete-new" : "");
+    }
+
+    private static String options(String name, List<Prefix> values) {
+        return values.stream()
+                .map(it -> " " + name + " " + Shell.quote(it.toString()))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,156 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.etcd.ClusterId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+/**
+ * The files with the recorded changes of one cluster, in {@code @changes/GROUP/CLUSTER/}. They are apart from the snapshots, because a day
+ * has thousands of them, and every version lists all that is below {@code GROUP/}. No group's directory can have that name.
+ */
+public final class ChangeFiles {
+    private static final String TOP = "@changes/";
+    private static final String SUSPECT = "suspect-";
+    private static final int PAGE = 1000;
+    private static final int SHORT_PAGE = 10;
+    private static final int LONGEST_REASON_BYTES = 1024;
+
+    /** Receives files in the order of their last revision. */
+    public interface Visitor {
+        /** Returns whether it wants the next one. */
+        boolean visit(ChangeFile file) throws IOException;
+    }
+
+    /** Writes the bytes of a file. */
+    public interface Content {
+        void writeTo(OutputStream file) throws IOException;
+    }
+
+    private final SnapshotStore store;
+    private final String directory;
+    private final ClusterId cluster;
+
+    ChangeFiles(SnapshotStore store, String groupDirectory, ClusterId cluster) {
+        this.store = store;
+        this.directory = directoryOf(groupDirectory) + cluster + "/";
+        this.cluster = cluster;
+    }
+
+    /** The directory that has one for each cluster of a group. */
+    static String directoryOf(String groupDirectory) {
+        return TOP + groupDirectory;
+    }
+
+    public ClusterId cluster() {
+        return cluster;
+    }
+
+    /** Visits the files that have a later revision, a page at a time. Other files in the directory are ignored. */
+    public void visitAfter(long revision, Visitor visitor) throws IOException {
+        visitAfter(revision, PAGE, visitor);
+    }
+
+    private void visitAfter(long revision, int pageSize, Visitor visitor) throws IOException {
+        String after = ChangeFile.after(revision);
+        List<String> page;
+        do {
+            page = store.listAfter(directory, after, pageSize);
+            for (String name : page) {
+                Optional<ChangeFile> file = ChangeFile.parse(name).filter(it -> it.last() > revision);
+                if (file.isPresent() && !visitor.visit(file.get())) {
+                    return;
+                }
+                after = name;
+            }
+        } while (page.size() == pageSize);
+    }
+
+    /** The last of the selected files that have a later revision. */
+    public Optional<ChangeFile> lastAfter(long revision, Predicate<ChangeFile> selected) throws IOException {
+        AtomicReference<Optional<ChangeFile>> last = new AtomicReference<>(Optional.empty());
+        visitAfter(revision, file -> {
+            if (selected.test(file)) {
+                last.set(Optional.of(file));
+            }
+            return true;
+        });
+        return last.get();
+    }
+
+    /** Whether the cluster has any. */
+    public boolean exist() throws IOException {
+        return first().isPresent();
+    }
+
+    public Optional<ChangeFile> first() throws IOException {
+        return firstAfter(0);
+    }
+
+    /** The first file that has a later revision. */
+    public Optional<ChangeFile> firstAfter(long revision) throws IOException {
+        AtomicReference<Optional<ChangeFile>> found = new AtomicReference<>(Optional.empty());
+        visitAfter(revision, SHORT_PAGE, file -> {
+            found.set(Optional.of(file));
+            return false;
+        });
+        return found.get();
+    }
+
+    public InputStream open(ChangeFile file) throws IOException {
+        return store.open(directory + file);
+    }
+
+    /** Writes a file once. One that has its name has the same changes, and stays. */
+    public void write(ChangeFile file, Content content) throws IOException {
+        try (SnapshotStore.Upload upload = store.create(directory + file)) {
+            content.writeTo(upload);
+            upload.commit();
+        }
+    }
+
+    public void writeGap(ChangeFile gap, String reason) throws IOException {
+        store.writeText(directory + gap, reason + "\n");
+    }
+
+    /** Why the revisions of a gap were not recorded, for people. */
+    public String reasonOf(ChangeFile gap) throws IOException {
+        try (InputStream text = open(gap)) {
+            return new String(text.readNBytes(LONGEST_REASON_BYTES), StandardCharsets.UTF_8)
+                    .strip()
+                    .replaceAll("\\p{Cntrl}", " ");
+        }
+    }
+
+    /** The mark has the revisions in its name. */
+    public void markSuspect(ChangeFile revisions) throws IOException {
+        store.writeText(directory + SUSPECT + revisions, Provenance.describeSuspect(revisions) + "\n");
+    }
+
+    /** The marks that cover a revision above {@code after}, up to {@code last}. */
+    public List<ChangeFile> suspectBetween(long after, long last) throws IOException {
+        return store.listAfter(directory, SUSPECT + ChangeFile.after(after), PAGE).stream()
+                .filter(name -> name.startsWith(SUSPECT))
+                .flatMap(name -> ChangeFile.parse(name.substring(SUSPECT.length())).stream())
+                .filter(mark -> mark.first() <= last && after < last)
+                .toList();
+    }
+
+    public void delete(ChangeFile file) throws IOException {
+        store.delete(directory + file);
+    }
+
+    /** For messages: where the files are. */
+    @Override
+    public String toString() {
+        return store + "/" + directory;
+    }
+}

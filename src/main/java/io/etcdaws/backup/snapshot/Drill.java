@@ -1,0 +1,31 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.model.Observation;
+import java.io.IOException;
+
+/** Proves that a snapshot can be restored, without touching the cluster. Blocks. */
+@FunctionalInterface
+public interface Drill {
+    /**
+     * Restores a snapshot and checks the result.
+     *
+     * @param seen this node's observation; the restored keys are compared with those of the members that it has seen
+     * @return what was found, for people
+     * @throws IOException if the snapshot cannot be restored, or holds other keys than the cluster
+     */
+    String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped;
+
+    /** This machine cannot do it now, or the cluster has nothing to compare with. The drill has neither passed nor failed. */
+    class Skipped extends Exception {
+        public Skipped(String reason) {
+            super(reason);
+        }
+    }
+
+    /** The snapshot was restored, but no member could confirm its keys. That is usual while a cluster forms, or just after a compaction. */
+    final class NotCompared extends Skipped {
+        public NotCompared(String reason) {
+            super(reason);
+        }
+    }
+}

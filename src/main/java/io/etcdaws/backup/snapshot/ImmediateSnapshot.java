@@ -1,0 +1,35 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Saves a snapshot now, while other nodes may do the same. The store keeps only one of those that begin in the same second. */
+public final class ImmediateSnapshot {
+    private static final int ATTEMPTS = 3;
+    private static final Duration UNTIL_NEXT_NAME = Duration.ofSeconds(1);
+
+    private ImmediateSnapshot() {}
+
+    /** Blocks until the store has a snapshot with all that the member has now. */
+    public static Snapshot save(Snapshots snapshots, Supplier<CompletionStage<MemberSnapshot>> stream)
+            throws IOException {
+        // This may be the last copy of the data, which matters more than the growth of etcd's database.
+        SnapshotWriter writer = snapshots.writer().withoutTimeout();
+        Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
+        do {
+            Instant now = snapshots.now();
+            SnapshotWriter.Result result = writer.save(() -> EtcdException.await(stream.get()), now, now);
+            if (result.lacksNothing()) {
+                return result.snapshot();
+            }
+        } while (retry.pause());
+        throw new IOException("other nodes are saving snapshots at the same time");
+    }
+}

@@ -1,0 +1,147 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeRetention;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The snapshots and the recorded changes of a group that are no longer needed. Blocks. */
+public final class Pruning {
+    /** Some files of changes. */
+    public record Changes(String cluster, long files, long lastRevision) {
+        @Override
+        public String toString() {
+            return Describe.count((int) files, "file") + " with the changes of " + cluster + " up to revision "
+                    + lastRevision;
+        }
+    }
+
+    private interface Action {
+        void apply(ChangeFiles files, ChangeFile file) throws IOException;
+    }
+
+    private final Snapshots snapshots;
+    private final Catalog catalog;
+    private final Map<ClusterId, ChangeRetention> recorded = new LinkedHashMap<>();
+    private final List<SnapshotId> unneeded;
+
+    /** Reads the descriptions, and deletes nothing yet. Any moment of the {@code retention} stays restorable. */
+    public Pruning(Snapshots snapshots, Duration retention, Instant now) throws IOException {
+        this.snapshots = snapshots;
+        this.catalog = snapshots.catalog();
+        Set<SnapshotId> withData = snapshots.dataFiles().keySet();
+        List<SnapshotPoint> points = catalog.readable().stream()
+                .filter(it -> !it.isSuspect() && withData.contains(it.id()))
+                .map(Snapshot::point)
+                .toList();
+        for (ClusterId cluster : catalog.clusters()) {
+            if (snapshots.changesOf(cluster).exist()) {
+                recorded.put(cluster, ChangeRetention.of(cluster, points, retention, now));
+            }
+        }
+        List<SnapshotId> expired = new ArrayList<>(snapshots.unneeded(catalog, now));
+        recorded.values().forEach(it -> expired.removeAll(it.snapshots()));
+        this.unneeded = List.copyOf(expired);
+    }
+
+    /** The newest first. */
+    public List<SnapshotId> unneededSnapshots() {
+        return unneeded;
+    }
+
+    /** With the time at which it was taken, if its description can be read. */
+    public String describe(SnapshotId id) {
+        return catalog.readable().stream()
+                .filter(it -> it.id().equals(id))
+                .findFirst()
+                .map(it -> it.point().toString())
+                .orElseGet(id::toString);
+    }
+
+    /** Of each cluster that has some. */
+    public List<Changes> unneededChanges() throws IOException {
+        List<Changes> found = new ArrayList<>();
+        for (ClusterId cluster : recorded.keySet()) {
+            forUnneeded(cluster, (files, file) -> {}, found::add);
+        }
+        return found;
+    }
+
+    /** The snapshots that cannot be read. They are kept. */
+    public Optional<IOException> problem() {
+        return catalog.problem();
+    }
+
+    /** Deletes what is no longer needed, and tells what it was. Fails at the end if something could not be deleted or read. */
+    public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges) throws IOException {
+        Optional<IOException> failure = problem();
+        for (ClusterId cluster : recorded.keySet()) {
+            try {
+                forUnneeded(cluster, ChangeFiles::delete, deletedChanges);
+            } catch (IOException e) {
+                failure = Optional.of(new IOException(
+                        "cannot delete the changes that are no longer needed: " + e.getMessage(), e.getCause()));
+            }
+        }
+        snapshots.delete(unneeded, deleted);
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** The oldest first, and only until one fails: that leaves no hole, and a store that refuses is not asked thousands of times. */
+    private void forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done) throws IOException {
+        ChangeRetention retention = Objects.requireNonNull(recorded.get(cluster));
+        ChangeFiles files = snapshots.changesOf(cluster);
+        Sweep sweep = new Sweep(files, action);
+        try {
+            files.visitAfter(0, file -> {
+                sweep.applyToHeld();
+                sweep.held = Optional.of(file).filter(it -> !retention.needs(it));
+                return sweep.held.isPresent();
+            });
+            if (!retention.keepsLastFile()) {
+                sweep.applyToHeld();
+            }
+        } finally {
+            if (sweep.count > 0) {
+                done.accept(new Changes(cluster.toString(), sweep.count, sweep.lastRevision));
+            }
+        }
+    }
+
+    /** Holds each file back until it is known whether it is the last one. */
+    private static final class Sweep {
+        private final ChangeFiles files;
+        private final Action action;
+        private Optional<ChangeFile> held = Optional.empty();
+        private long count;
+        private long lastRevision;
+
+        Sweep(ChangeFiles files, Action action) {
+            this.files = files;
+            this.action = action;
+        }
+
+        void applyToHeld() throws IOException {
+            if (held.isPresent()) {
+                action.apply(files, held.get());
+                count++;
+                lastRevision = held.get().last();
+            }
+        }
+    }
+}

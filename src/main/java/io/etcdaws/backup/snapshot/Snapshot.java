@@ -1,0 +1,228 @@
+package io.etcdaws.backup.snapshot;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The description of a snapshot. It is kept as a small JSON file beside the data.
+ *
+ * @param id its name in its group
+ * @param takenAt when the data was read
+ * @param revision the snapshot holds every change up to this revision of the key space, and perhaps later ones
+ * @param size bytes of etcd's database, not compressed
+ * @param sha256 of the database, in hexadecimal
+ * @param etcdVersion of the member that it was taken from, such as {@code 3.5.16}
+ * @param members the cluster's members at that time
+ * @param beforeRestore whether a restore saved it just before it replaced the cluster
+ * @param times when the cluster had that revision, by the clocks of both the node and the store; empty if an earlier version has saved it
+ */
+public record Snapshot(
+        SnapshotId id,
+        Instant takenAt,
+        long revision,
+        long size,
+        String sha256,
+        String etcdVersion,
+        List<SnapshotMember> members,
+        boolean beforeRestore,
+        Provenance provenance,
+        List<Evidence> times) {
+    /** {@code takenAt} is read before the data, and S3 rounds it down. */
+    private static final Duration AFTER_TAKEN_AT = Duration.ofSeconds(2);
+
+    /** A description without the field has this format, too. docs/formats.md says when it changes. */
+    private static final JsonPrimitive FORMAT = new JsonPrimitive(1);
+
+    private static final Gson GSON =
+            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+
+    /**
+     * A member of the cluster.
+     *
+     * @param name empty if it has never started
+     */
+    public record SnapshotMember(String name, String peerUrl) {}
+
+    public Snapshot {
+        members = List.copyOf(members);
+    }
+
+    /** A regular snapshot. */
+    public Snapshot(
+            SnapshotId id,
+            Instant takenAt,
+            long revision,
+            long size,
+            String sha256,
+            String etcdVersion,
+            List<SnapshotMember> members) {
+        this(id, takenAt, revision, size, sha256, etcdVersion, members, false, Provenance.UNKNOWN, List.of());
+    }
+
+    public boolean isSuspect() {
+        return provenance.suspect();
+    }
+
+    Snapshot asSuspect() {
+        return new Snapshot(
+                id,
+                takenAt,
+                revision,
+                size,
+                sha256,
+                etcdVersion,
+                members,
+                beforeRestore,
+                provenance.asSuspect(),
+                times);
+    }
+
+    /** What it proves about the time of its revision. */
+    public List<Evidence> evidence() {
+        return times.isEmpty() ? List.of(Evidence.reached(revision, takenAt.plus(AFTER_TAKEN_AT))) : times;
+    }
+
+    /** It has nothing that happened after this time. */
+    public Instant readBy() {
+        return evidence().stream().map(Evidence::at).max(Instant::compareTo).orElseThrow();
+    }
+
+    public DataVersion version() {
+        return new DataVersion(Optional.of(id.cluster()), revision, takenAt);
+    }
+
+    public SnapshotPoint point() {
+        return new SnapshotPoint(id, takenAt, revision);
+    }
+
+    /** As it is kept. */
+    public String toJson() {
+        return GSON.toJson(toJsonTree()) + "\n";
+    }
+
+    /** As it is kept, and printed for programs. */
+    public JsonObject toJsonTree() {
+        JsonObject json = new JsonObject();
+        json.add("format", FORMAT);
+        json.addProperty("id", id.toString());
+        json.addProperty("takenAt", takenAt.toString());
+        json.addProperty("revision", revision);
+        json.addProperty("size", size);
+        json.addProperty("sha256", sha256);
+        json.addProperty("etcdVersion", etcdVersion);
+        json.add("members", GSON.toJsonTree(members));
+        if (beforeRestore) {
+            json.addProperty("beforeRestore", true);
+        }
+        provenance.member().ifPresent(member -> json.addProperty("savedBy", member.toString()));
+        provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
+        times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
+        if (isSuspect()) {
+            json.addProperty("suspect", true);
+        }
+        return json;
+    }
+
+    /** One line for people. */
+    public String summary() {
+        return String.format(
+                        Locale.ROOT,
+                        "%s  revision %d, taken at %s, %.1f MB, etcd %s",
+                        id,
+                        revision,
+                        takenAt.truncatedTo(ChronoUnit.SECONDS),
+                        size / 1e6,
+                        etcdVersion)
+                + (beforeRestore ? ", before a restore" : "")
+                + (isSuspect() ? ", suspect: " + Provenance.WHY_SUSPECT : "");
+    }
+
+    /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */
+    static Snapshot parse(SnapshotId id, String text) {
+        try {
+            JsonObject json = object(JsonParser.parseString(text));
+            if (json.has("format") && !json.get("format").equals(FORMAT)) {
+                throw new IllegalArgumentException("it has format " + json.get("format") + ", not " + FORMAT);
+            }
+            List<SnapshotMember> members = new ArrayList<>();
+            field(json, "members")
+                    .getAsJsonArray()
+                    .forEach(member -> members.add(new SnapshotMember(
+                            field(member, "name").getAsString(),
+                            PeerUrl.parse(field(member, "peerUrl").getAsString())
+                                    .text())));
+            if (!field(json, "id").getAsString().equals(id.toString())) {
+                throw new IllegalArgumentException("it describes " + json.get("id"));
+            }
+            return new Snapshot(
+                    id,
+                    Instant.parse(field(json, "takenAt").getAsString()),
+                    field(json, "revision").getAsLong(),
+                    field(json, "size").getAsLong(),
+                    field(json, "sha256").getAsString(),
+                    field(json, "etcdVersion").getAsString(),
+                    members,
+                    new JsonPrimitive(true).equals(json.get("beforeRestore")),
+                    new Provenance(
+                            text(json, "savedBy").map(MemberId::parseHex),
+                            text(json, "agreedAt").map(Instant::parse),
+                            new JsonPrimitive(true).equals(json.get("suspect"))),
+                    timesIn(json));
+        } catch (JsonParseException e) {
+            throw new IllegalArgumentException("it is not valid JSON", e);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static String fieldOf(Evidence.Side side) {
+        return side == Evidence.Side.REACHED ? "reachedBy" : "notPassedAt";
+    }
+
+    private static List<Evidence> timesIn(JsonObject json) {
+        long revision = field(json, "revision").getAsLong();
+        return Stream.of(Evidence.Side.values())
+                .flatMap(side ->
+                        text(json, fieldOf(side)).map(at -> new Evidence(side, revision, Instant.parse(at))).stream())
+                .toList();
+    }
+
+    private static Optional<String> text(JsonObject json, String name) {
+        return Optional.ofNullable(json.get(name)).map(JsonElement::getAsString);
+    }
+
+    private static JsonObject object(JsonElement json) {
+        if (!json.isJsonObject()) {
+            throw new IllegalArgumentException("it is not the description of a snapshot");
+        }
+        return json.getAsJsonObject();
+    }
+
+    private static JsonElement field(JsonElement parent, String name) {
+        JsonElement value = object(parent).get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("it has no field " + name);
+        }
+        return value;
+    }
+}

@@ -1,0 +1,110 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.files.Bbolt;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.Locale;
+import java.util.Set;
+import java.util.zip.ZipException;
+
+/**
+ * A snapshot on this node's disk, unpacked from the form in which etcd-aws or another tool has left it.
+ *
+ * @param hasChecksum whether the file ends with the database's SHA-256, which was verified. Otherwise it is a copy of a database, and
+ *     etcdutl needs {@code --skip-hash-check}
+ * @param size bytes of the database, without the checksum
+ */
+public record SnapshotFile(Path path, boolean hasChecksum, long size) {
+    private static final int BUFFER_BYTES = 256 * 1024;
+
+    /** The file is no snapshot, needs another tool first, or is too large. The message says what to do. */
+    public static final class Refused extends IOException {
+        Refused(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Writes the plain database, followed by its checksum if it has one. After a failure, the target does not exist.
+     *
+     * @param name of the source, for messages
+     * @param source stays open
+     * @param target is replaced, and only its owner can read it
+     * @param limit the most bytes that the database may have
+     * @throws DamagedSnapshot if the data is cut off or corrupt
+     */
+    public static SnapshotFile unpack(String name, InputStream source, Path target, long limit) throws IOException {
+        Files.deleteIfExists(target);
+        try {
+            CheckedSnapshot data = CheckedSnapshot.orDatabase(name, Packing.remove(name, source));
+            write(name, data, target, limit);
+            SnapshotFile file = new SnapshotFile(target, data.hasChecksum(), data.databaseSize());
+            file.requireWhole(name);
+            return file;
+        } catch (EOFException | ZipException e) {
+            Files.deleteIfExists(target);
+            throw DamagedSnapshot.ofCompressed(name, e);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(target);
+            throw e;
+        }
+    }
+
+    /** Appends the checksum that {@code etcdutl snapshot restore} requires, unless the database has it. */
+    public static void addChecksum(Path database) throws IOException {
+        if (Files.size(database) % CheckedSnapshot.SECTOR_BYTES == 0) {
+            MessageDigest digest = SnapshotStore.sha256Digest();
+            Files.copy(database, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            Files.write(database, digest.digest(), StandardOpenOption.APPEND);
+        }
+    }
+
+    private static void write(String name, InputStream data, Path target, long limit) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long size = 0;
+        try (OutputStream file = Channels.newOutputStream(Files.newByteChannel(
+                target,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
+            for (int count; (count = data.readNBytes(buffer, 0, buffer.length)) > 0; ) {
+                size += count;
+                if (size - CheckedSnapshot.HASH_BYTES > limit) {
+                    throw new Refused(String.format(
+                            Locale.ROOT,
+                            "%s unpacks to more than the %.1f MB that there is room for in %s. Make room on that disk,"
+                                    + " or use another snapshot",
+                            name,
+                            Math.max(0, limit) / 1e6,
+                            target.toAbsolutePath().getParent()));
+                }
+                try {
+                    file.write(buffer, 0, count);
+                } catch (IOException e) {
+                    throw new IOException("cannot write " + target + ": " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    /** Without a checksum, only the database itself tells that it was cut between two pages. */
+    private void requireWhole(String name) throws IOException {
+        // A copied file may be longer than its pages.
+        long used = Bbolt.newerMeta(path)
+                .map(meta -> meta.pages() * meta.pageBytes())
+                .orElseThrow(() -> new DamagedSnapshot(name, "the first pages of its database are corrupt"));
+        if (size < used) {
+            throw new DamagedSnapshot(name, "it is cut off after " + size + " of " + used + " bytes");
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the two files of a snapshot: first its data, then the description that makes it count. */
+record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, Spool.Limits limits) {
+    private static final int MOST_UPLOADS = 3;
+    private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
+
+    /**
+     * The snapshot that has the name in the end.
+     *
+     * @param own false if another node was faster
+     * @param lacksNothing whether it holds all that the member had
+     */
+    record Result(Snapshot snapshot, boolean own, boolean lacksNothing) {}
+
+    SnapshotWriter withoutTimeout() {
+        return new SnapshotWriter(snapshots, store, prefix, limits.withoutTimeout());
+    }
+
+    /** Starts again if the store loses the upload, or if half a snapshot has the name. That needs a new stream: the data is not kept. */
+    <E extends Exception> Result save(Snapshots.Origin<E> origin, Instant at, Instant now) throws IOException, E {
+        Instant named = at;
+        Supplier<Duration> elapsed = Threads.stopwatch();
+        for (int uploads = 1; ; uploads++) {
+            try (MemberSnapshot member = origin.open()) {
+                SnapshotId id = new SnapshotId(member.cluster(), named);
+                Optional<Result> result = write(id, member, now, now.plus(elapsed.get()));
+                if (result.isPresent()) {
+                    return result.get();
+                }
+                if (uploads == MOST_UPLOADS) {
+                    throw new IOException("incomplete snapshots have this name and the ones before it: " + store + "/"
+                            + prefix + id + ". Try again");
+                }
+                log.info("an incomplete snapshot has the name {}; the upload starts again with another name", id);
+                named = Collections.max(List.of(now, named.plusSeconds(1)));
+            } catch (SnapshotStore.UploadLost e) {
+                if (uploads == MOST_UPLOADS) {
+                    throw new IOException(
+                            e.getMessage() + ". The store has discarded " + uploads + " uploads in a row."
+                                    + " Check for another program that deletes files or aborts uploads there",
+                            e.getCause());
+                }
+                log.warn("{}; the upload starts again", e.getMessage());
+            }
+        }
+    }
+
+    /** Empty if half a snapshot, or a suspect one, has that name. Nothing is left behind if the stream breaks or its checksum does not match. */
+    private Optional<Result> write(SnapshotId id, MemberSnapshot member, Instant now, Instant begun)
+            throws IOException {
+        CheckedSnapshot data = CheckedSnapshot.of(member);
+        try (Spool spool = Spool.start(member, limits, to -> compress(data, to));
+                SnapshotStore.Upload upload = store.create(prefix + id + Snapshots.DATA)) {
+            spool.transferTo(upload);
+            if (!upload.commit()) {
+                return snapshots
+                        .trusted(id)
+                        .map(other -> new Result(other, false, other.revision() >= member.revision()));
+            }
+        }
+        List<SnapshotMember> members = member.members().stream()
+                .map(it -> new SnapshotMember(it.name(), it.peerUrls().get(0).text()))
+                .toList();
+        // The store's time was read earlier, and long ago if an upload has hung since.
+        Instant takenAt = now.plusSeconds(Duration.between(now, begun).toSeconds());
+        Snapshot saved = new Snapshot(
+                id,
+                takenAt,
+                member.revision(),
+                data.databaseSize(),
+                data.sha256(),
+                member.version(),
+                members,
+                snapshots.marksBeforeRestore(),
+                snapshots.provenance().savedBy(member.from()),
+                member.times().stream().map(it -> it.orAt(now).orAt(begun)).toList());
+        // If this fails, the data stays: the description may have arrived although its answer did not.
+        if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {
+            // That description is left from other data.
+            store.delete(prefix + id + Snapshots.DATA);
+            return Optional.empty();
+        }
+        return Optional.of(new Result(saved, true, true));
+    }
+
+    private static void compress(InputStream data, OutputStream to) throws IOException {
+        try (ParallelGzip compressed = new ParallelGzip(to)) {
+            data.transferTo(compressed);
+            compressed.finish();
+        }
+    }
+}

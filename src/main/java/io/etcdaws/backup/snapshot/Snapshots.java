@@ -1,0 +1,427 @@
+package io.etcdaws.backup.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcdaws.backup.rules.EarlierSnapshots;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.Retention;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.files.FileTooLargeException;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The snapshots of one auto scaling group. Below its location, the store holds two files for each:
+ *
+ * <pre>
+ * GROUP/CLUSTER/TIME.db.gz   what etcd streamed, compressed: its database, followed by the database's SHA-256
+ * GROUP/CLUSTER/TIME.json    the description, {@link Snapshot}. It is written last: without it, the snapshot does not count
+ * </pre>
+ *
+ * <p>One more, {@code GROUP/CLUSTER/TIME.drilled}, names the snapshot that was last restored by a {@link Drill}. If a drill has failed
+ * since, {@code GROUP/CLUSTER/TIME.failed} says why. See also {@link SuspectMarks}.
+ */
+public final class Snapshots {
+    static final String DATA = ".db.gz";
+    static final String DESCRIPTION = ".json";
+    private static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
+    private static final String DRILLED = ".drilled";
+    private static final String FAILED = ".failed";
+    private static final Comparator<SnapshotId> NEWEST_FIRST =
+            Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
+
+    private final SnapshotStore store;
+    private final String prefix;
+    private final boolean beforeRestore;
+    private final Provenance provenance;
+    private final SuspectMarks marks;
+
+    private Snapshots(SnapshotStore store, String prefix, boolean beforeRestore, Provenance provenance) {
+        this.provenance = provenance;
+        this.marks = new SuspectMarks(store, prefix);
+        this.beforeRestore = beforeRestore;
+        this.store = store;
+        this.prefix = prefix;
+    }
+
+    public static Snapshots of(SnapshotStore store, String group) {
+        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, Provenance.UNKNOWN);
+    }
+
+    /** The same, but what it saves is marked as the state before a restore. */
+    public Snapshots beforeRestore() {
+        return new Snapshots(store, prefix, true, provenance);
+    }
+
+    /** The same, but what it saves has this provenance. */
+    public Snapshots from(Provenance member) {
+        return new Snapshots(store, prefix, beforeRestore, member);
+    }
+
+    /** The changes that were recorded between the snapshots of a cluster. */
+    public ChangeFiles changesOf(ClusterId cluster) {
+        return new ChangeFiles(store, prefix, cluster);
+    }
+
+    /** The clusters that have a directory for changes. */
+    public List<ClusterId> recordedClusters() throws IOException {
+        return store.directories(ChangeFiles.directoryOf(prefix)).stream()
+                .flatMap(name -> SnapshotId.clusterOf(name).stream())
+                .toList();
+    }
+
+    /** The names of all snapshots, readable or not, the newest first. */
+    public List<SnapshotId> list() throws IOException {
+        return ids(Snapshots::isSnapshot).toList();
+    }
+
+    private static boolean isSnapshot(String ending) {
+        return ending.equals(DESCRIPTION) || isUnknown(ending);
+    }
+
+    /** Reads all descriptions. */
+    public Catalog catalog() throws IOException {
+        Map<ClusterId, IOException> unlisted = new LinkedHashMap<>();
+        List<String> names = store.list(
+                prefix,
+                (name, failure) -> SnapshotId.clusterOf(name.substring(prefix.length()))
+                        .ifPresent(cluster -> unlisted.putIfAbsent(cluster, failure)));
+        List<Snapshot> readable = new ArrayList<>();
+        List<Catalog.Unreadable> unreadable = new ArrayList<>();
+        Set<SnapshotId> marked = marks.in(names);
+        for (SnapshotId id : ids(names, Snapshots::isSnapshot).toList()) {
+            try {
+                find(id).map(it -> marked.contains(id) ? it.asSuspect() : it).ifPresent(readable::add);
+            } catch (IOException e) {
+                unreadable.add(new Catalog.Unreadable(id, e));
+            }
+        }
+        return new Catalog(readable, unreadable, unlisted);
+    }
+
+    /**
+     * The snapshots that have a file with data, with or without a description, and the URL of that file. The {@link #catalog} names the
+     * clusters that are left out.
+     */
+    public Map<SnapshotId, String> dataFiles() throws IOException {
+        return ids(store.list(prefix, (name, failure) -> {}), DATA::equals)
+                .collect(Collectors.toMap(id -> id, id -> store + "/" + prefix + id + DATA));
+    }
+
+    /** For messages: where the snapshots are. */
+    @Override
+    public String toString() {
+        return store.toString().replaceFirst("/$", "") + "/" + prefix;
+    }
+
+    /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. */
+    public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
+        return newest(unmarked().filter(id -> id.cluster().equals(cluster)), now)
+                .map(SnapshotPoint::id);
+    }
+
+    /** The same of any cluster. */
+    public Optional<SnapshotId> newest(Instant now) throws IOException {
+        return newest(unmarked(), now).map(SnapshotPoint::id);
+    }
+
+    public Optional<SnapshotPoint> newest(Stream<SnapshotId> ids, Instant now) {
+        return ids.filter(id -> !id.at().isAfter(now))
+                .flatMap(id -> readable(id).stream())
+                .filter(it -> !it.isSuspect())
+                .findFirst()
+                .map(Snapshot::point);
+    }
+
+    /** The snapshots with a description and without a mark, the newest first. */
+    public Stream<SnapshotId> unmarked() throws IOException {
+        List<String> names = store.list(prefix);
+        Set<SnapshotId> marked = marks.in(names);
+        return ids(names, DESCRIPTION::equals).filter(id -> !marked.contains(id));
+    }
+
+    /** The snapshot of this name, unless it cannot be read or is suspect. */
+    Optional<Snapshot> trusted(SnapshotId id) throws IOException {
+        return marks.has(id) ? Optional.empty() : readable(id).filter(it -> !it.isSuspect());
+    }
+
+    /**
+     * Marks the snapshots that a member has saved since it last agreed with the others, and returns them.
+     *
+     * @param agreedAt by the store's clock
+     */
+    public List<SnapshotId> markSuspect(Identity differing, Optional<Instant> agreedAt) throws IOException {
+        List<Snapshot> own = catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(differing.cluster()))
+                .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
+                .toList();
+        Instant from = Provenance.suspectFrom(
+                agreedAt, own.stream().map(Snapshot::provenance).toList());
+        List<SnapshotId> suspect = own.stream()
+                .filter(it -> !it.isSuspect() && !it.takenAt().isBefore(from))
+                .map(Snapshot::id)
+                .toList();
+        for (SnapshotId id : suspect) {
+            store.writeText(
+                    prefix + SuspectMarks.nameOf(id), id + " is suspect, because " + Provenance.WHY_SUSPECT + "\n");
+        }
+        return suspect;
+    }
+
+    /** The description of a snapshot; empty if there is none that can be read. */
+    public Optional<Snapshot> readable(SnapshotId id) {
+        try {
+            return find(id);
+        } catch (IOException e) {
+            return Optional.empty(); // prune reports it.
+        }
+    }
+
+    /** The snapshots that have a file with such an ending. */
+    private Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
+        return ids(store.list(prefix), ending);
+    }
+
+    private Stream<SnapshotId> ids(List<String> names, Predicate<String> ending) {
+        return names.stream()
+                .map(name -> name.substring(prefix.length()).split("\\.", 2))
+                .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
+                .flatMap(parts -> SnapshotId.parse(parts[0]).stream())
+                .distinct()
+                .sorted(NEWEST_FIRST);
+    }
+
+    /** Whether a file with this ending may come from a later version. */
+    private static boolean isUnknown(String ending) {
+        return !List.of(DATA, DESCRIPTION, DRILLED, FAILED).contains(ending);
+    }
+
+    /** The description of a snapshot; empty if there is no such snapshot. Fails if there is one that cannot be read. */
+    public Optional<Snapshot> find(SnapshotId id) throws IOException {
+        String name = prefix + id;
+        try (InputStream file = store.open(name + DESCRIPTION)) {
+            return Optional.of(Snapshot.parse(
+                    id, new String(LimitedFile.readBytes(file, name, LARGEST_DESCRIPTION_BYTES), UTF_8)));
+        } catch (NoSuchFileException e) {
+            for (String other : store.list(name + ".")) {
+                if (isUnknown(other.substring(name.length()))) {
+                    throw unknownFormat(other, "its ending is unknown");
+                }
+            }
+            return Optional.empty();
+        } catch (FileTooLargeException e) {
+            throw unknownFormat(
+                    name + DESCRIPTION,
+                    "it is larger than the limit of " + LimitedFile.describe(LARGEST_DESCRIPTION_BYTES));
+        } catch (IllegalArgumentException e) {
+            throw unknownFormat(name + DESCRIPTION, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            String why = e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
+            throw new IOException("cannot read " + store + "/" + name + DESCRIPTION + ": " + why, e.getCause());
+        }
+    }
+
+    private IOException unknownFormat(String name, String why) {
+        return new IOException(
+                "cannot read " + store + "/" + name + ": " + why + ". If a later version of etcd-aws wrote"
+                        + " this snapshot, use that version. If it is damaged, move its files away");
+    }
+
+    /**
+     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Opening or reading
+     * it throws {@code DamagedSnapshot} if it is missing, damaged, or does not match its description.
+     */
+    public InputStream open(Snapshot snapshot) throws IOException {
+        return StoredData.open(store, prefix + snapshot.id() + DATA, snapshot);
+    }
+
+    /** The store's time, see {@link SnapshotStore#tryToWrite}. */
+    public Instant now() throws IOException {
+        return store.tryToWrite();
+    }
+
+    /** Begins to read a snapshot from a member. */
+    public interface Origin<E extends Exception> {
+        MemberSnapshot open() throws E;
+    }
+
+    /**
+     * Saves what a member streams.
+     *
+     * @param at the time in the snapshot's name. It gets a later one if an incomplete snapshot has that name
+     * @param now when it is taken
+     * @return what was saved; empty if there is a complete snapshot of that name, such as one that another node has just saved
+     */
+    public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
+            throws IOException, E {
+        SnapshotWriter.Result result = writer().save(origin, at, now);
+        return result.own() ? Optional.of(result.snapshot()) : Optional.empty();
+    }
+
+    boolean marksBeforeRestore() {
+        return beforeRestore;
+    }
+
+    Provenance provenance() {
+        return provenance;
+    }
+
+    SnapshotWriter writer() {
+        return new SnapshotWriter(this, store, prefix, Spool.Limits.USUAL);
+    }
+
+    /** Saves what a member streams in a single new file, as {@code etcdctl snapshot save} does. */
+    public static void saveFile(MemberSnapshot member, Path file) throws IOException {
+        Path absolute = file.toAbsolutePath();
+        DirectoryStore directory = new DirectoryStore(absolute.resolveSibling(""));
+        try (Spool spool = Spool.start(member, Spool.Limits.USUAL, CheckedSnapshot.of(member)::transferTo);
+                SnapshotStore.Upload upload = directory.createFile(String.valueOf(absolute.getFileName()))) {
+            spool.transferTo(upload);
+            if (!upload.commit()) {
+                throw new FileAlreadyExistsException(file + " exists; name a new file");
+            }
+        }
+    }
+
+    /** The snapshots that an earlier group of this name has left, if the cluster that serves or forms now began without their data. */
+    public Optional<EarlierSnapshots> earlier(Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now)
+            throws IOException {
+        return EarlierSnapshots.mayExist(list(), serving, tag, now)
+                ? EarlierSnapshots.among(catalog().revisions(), serving)
+                : Optional.empty();
+    }
+
+    /** The snapshots that are no longer needed, unless recorded changes build on them: see {@link Pruning}. */
+    List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
+        List<SnapshotId> notUnderstood = Stream.concat(
+                        catalog.unreadable().stream().map(Catalog.Unreadable::id), ids(Snapshots::isUnknown))
+                .toList();
+        return Retention.unneeded(catalog.revisions(), ids(DATA::equals).toList(), notUnderstood, now).stream()
+                .sorted(NEWEST_FIRST)
+                .toList();
+    }
+
+    /**
+     * Deletes snapshots. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
+     *
+     * @param deleted receives each one that was deleted
+     * @throws IOException at the end, if some could not be deleted
+     */
+    void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
+        Optional<IOException> failure = Optional.empty();
+        Set<SnapshotId> marked = unneeded.isEmpty() ? Set.of() : marks.in(store.list(prefix, (name, why) -> {}));
+        for (SnapshotId id : unneeded) {
+            try {
+                delete(id);
+                if (marked.contains(id)) {
+                    store.delete(prefix + SuspectMarks.nameOf(id));
+                }
+                deleted.accept(id);
+            } catch (IOException e) {
+                failure = Optional.of(e);
+            }
+        }
+        if (failure.isPresent()) {
+            IOException last = failure.get();
+            throw new IOException(
+                    "cannot delete all snapshots that are no longer needed: " + last.getMessage(), last.getCause());
+        }
+    }
+
+    /** The snapshot that was last proven to be good by a drill. */
+    public Optional<SnapshotId> lastDrilled() throws IOException {
+        return ids(DRILLED::equals).findFirst();
+    }
+
+    /** Why the last drill failed; empty if it did not. */
+    public Optional<String> failedDrill() throws IOException {
+        Optional<SnapshotId> good = lastDrilled();
+        Optional<SnapshotId> failed = ids(FAILED::equals)
+                .filter(id -> good.filter(it -> !it.at().isBefore(id.at())).isEmpty())
+                .findFirst();
+        if (failed.isEmpty()) {
+            return Optional.empty();
+        }
+        try (InputStream reason = store.open(prefix + failed.get() + FAILED)) {
+            return Optional.of(
+                    failed.get() + ": " + new String(reason.readNBytes(LARGEST_DESCRIPTION_BYTES), UTF_8).strip());
+        } catch (NoSuchFileException e) {
+            return Optional.empty(); // another node has just repeated it
+        }
+    }
+
+    /**
+     * Restores a snapshot in a drill, and notes the result for all nodes.
+     *
+     * @return what was found, for people
+     */
+    public String drill(Snapshot snapshot, Drill drill, Observation seen) throws IOException, Drill.Skipped {
+        try {
+            String report = drill.run(this, snapshot, seen);
+            note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));
+            return report;
+        } catch (IOException | RuntimeException e) {
+            try {
+                // A drill that was cancelled says nothing about the snapshot.
+                if (!Threads.isCancelled()) {
+                    note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
+                }
+            } catch (IOException unnoted) {
+                e.addSuppressed(unnoted);
+            }
+            throw e;
+        }
+    }
+
+    private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
+        store.writeText(prefix + id + kind, text + "\n");
+        for (String ending : replaced) {
+            for (SnapshotId old : ids(ending::equals).toList()) {
+                if (!(old.equals(id) && ending.equals(kind))) {
+                    deleteNote(prefix + old + ending);
+                }
+            }
+        }
+    }
+
+    private void deleteNote(String name) {
+        try {
+            store.delete(name);
+        } catch (IOException e) {
+            // prune reports a store that refuses to delete.
+        }
+    }
+
+    private void delete(SnapshotId id) throws IOException {
+        // Without its description it does not count any more.
+        store.delete(prefix + id + DESCRIPTION);
+        store.delete(prefix + id + DATA);
+    }
+}

@@ -1,0 +1,234 @@
+package io.etcdaws.backup.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Files below a directory, readable by their owner only. For laptops, tests, and file systems that all nodes share. */
+public record DirectoryStore(Path root) implements SnapshotStore {
+    private static final String UNFINISHED = ".unfinished-";
+    private static final FileAttribute<?> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    /** The files below this directory, which is created if necessary. */
+    public DirectoryStore {
+        root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public List<String> list(String prefix) throws IOException {
+        return list(prefix, (name, failure) -> {
+            throw failure;
+        });
+    }
+
+    @Override
+    public List<String> list(String prefix, Obstacle skipped) throws IOException {
+        // Only the prefix's directory is read, so that nothing else in the location can be in the way.
+        Path top = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
+        List<String> names = new ArrayList<>();
+        Files.walkFileTree(top, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                names.add(root.relativize(file).toString());
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                boolean foreign = !file.equals(top) && (top.equals(root) || file.endsWith("lost+found"));
+                // A missing file was never written, or another node has just deleted it.
+                if (foreign || failure instanceof NoSuchFileException || failure instanceof FileSystemLoopException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                if (file.equals(top)) {
+                    throw explain("read", failure);
+                }
+                skipped.met(root.relativize(file).toString(), explain("read", failure));
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return names.stream()
+                .filter(name -> name.startsWith(prefix) && !name.contains(UNFINISHED))
+                .sorted()
+                .toList();
+    }
+
+    /** Reads only the names. Asking a network file system about each of many thousand files would take too long. */
+    @Override
+    public List<String> listAfter(String directory, String after, int most) throws IOException {
+        TreeSet<String> first = new TreeSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(directory))) {
+            for (Path file : files) {
+                String name = String.valueOf(file.getFileName());
+                if (name.compareTo(after) > 0 && !name.contains(UNFINISHED) && first.add(name) && first.size() > most) {
+                    first.pollLast();
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // Nothing was written there yet.
+        } catch (FileSystemException e) {
+            throw explain("read", e);
+        }
+        return List.copyOf(first);
+    }
+
+    /** At the top, one that cannot be read belongs to somebody else. */
+    @Override
+    public List<String> directories(String parent) throws IOException {
+        try (Stream<Path> children = Files.list(root.resolve(parent))) {
+            return children.filter(it -> Files.isDirectory(it) && (!parent.isEmpty() || Files.isReadable(it)))
+                    .map(it -> String.valueOf(it.getFileName()))
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            return List.of();
+        } catch (FileSystemException e) {
+            throw explain("read", e);
+        }
+    }
+
+    @Override
+    public boolean has(String name) {
+        return Files.isRegularFile(root.resolve(name));
+    }
+
+    @Override
+    public InputStream open(String name) throws IOException {
+        return Files.newInputStream(root.resolve(name));
+    }
+
+    @Override
+    public Upload create(String name) throws IOException {
+        try {
+            return createFile(name);
+        } catch (FileSystemException e) {
+            throw explain("write", e);
+        }
+    }
+
+    /** The same, but with the file system's own errors: for a directory that is no snapshot location. */
+    public Upload createFile(String name) throws IOException {
+        Path target = root.resolve(name);
+        Path directory = target.resolveSibling("");
+        createDirectories(directory);
+        deleteAbandoned(directory);
+        // Created for its owner only.
+        Path unfinished = Files.createTempFile(directory, UNFINISHED, "");
+        OutputStream out = Files.newOutputStream(unfinished);
+        return new Upload() {
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                out.write(bytes, from, length);
+            }
+
+            /** A hard link is created only if the name is free, unlike a renamed file, which would replace another. */
+            @Override
+            public boolean commit() throws IOException {
+                out.close();
+                try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+                    written.force(true);
+                }
+                try {
+                    Files.createLink(target, unfinished);
+                    return true;
+                } catch (FileAlreadyExistsException e) {
+                    return false;
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                out.close();
+                Files.deleteIfExists(unfinished);
+            }
+        };
+    }
+
+    /** Java's message would only be the path. */
+    private static void createDirectories(Path directory) throws IOException {
+        try {
+            Files.createDirectories(directory, OWNER_ONLY);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException("cannot create " + directory + ": " + e.getFile() + " is not a directory", e);
+        }
+    }
+
+    /** Deletes the temporary files of killed writers. No write takes a whole day. */
+    private static void deleteAbandoned(Path directory) throws IOException {
+        Instant dayAgo = Instant.now().minus(Duration.ofDays(1));
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED + "*")) {
+            for (Path file : files) {
+                if (Files.getLastModifiedTime(file).toInstant().isBefore(dayAgo)) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    @Override
+    public Instant tryToWrite() throws IOException {
+        try {
+            createDirectories(root);
+            Path unfinished = Files.createTempFile(root, UNFINISHED, "");
+            try {
+                return Files.getLastModifiedTime(unfinished).toInstant();
+            } finally {
+                Files.delete(unfinished);
+            }
+        } catch (FileSystemException e) {
+            throw explain("write", e);
+        }
+    }
+
+    /** Java's message may only be a path. */
+    public IOException explain(String verb, IOException failure) {
+        String why = String.valueOf(failure.getMessage());
+        if (failure instanceof AccessDeniedException) {
+            why = "the user " + System.getProperty("user.name") + " has no permission for " + why
+                    + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
+        } else if (why.endsWith("Read-only file system")) {
+            why = "it is read-only. If it is mounted for writing, the service's unit protects it: run systemctl edit"
+                    + " etcd-aws, add ReadWritePaths=" + root + " under [Service], and run systemctl restart etcd-aws."
+                    + " The directory must exist";
+        }
+        return new IOException("cannot " + verb + " " + this + ": " + why, failure);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(root.resolve(name));
+    }
+
+    @Override
+    public String toString() {
+        return "file://" + root;
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,169 @@
+package io.etcdaws.backup.store;
+
+import io.etcdaws.platform.aws.AwsSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+
+/**
+ * Objects in an S3 bucket. They are sent and fetched in parts, so memory is small and constant, and the SDK can repeat what fails.
+ */
+public final class S3Store implements SnapshotStore {
+    static final int MOST_FILES = 100_000;
+
+    private static final int PAGE = 1000;
+
+    private final URI location;
+    private final S3Bucket bucket;
+    private final String prefix;
+
+    /**
+     * The objects below a location.
+     *
+     * @param location such as {@code s3://bucket/prefix}
+     * @param region where to look for the bucket first
+     * @param endpoint of a store other than AWS's; its buckets are addressed by path
+     */
+    public S3Store(ActorSystem<?> system, AwsSettings settings, URI location, String region, Optional<URI> endpoint) {
+        this.location = location;
+        this.bucket = new S3Bucket(system, settings, location, region, endpoint);
+        String path = location.getPath().replaceAll("^/+|/+$", "");
+        this.prefix = path.isEmpty() ? "" : path + "/";
+    }
+
+    @Override
+    public List<String> list(String below) throws IOException {
+        return whole(below, bucket.call("s3:ListBucket", s3 -> {
+            List<String> names = new ArrayList<>();
+            return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name()).prefix(prefix + below))
+                    .contents()
+                    .limit(MOST_FILES + 1)
+                    .subscribe(it -> names.add(it.key().substring(prefix.length())))
+                    .thenApply(done -> names);
+        }));
+    }
+
+    /** Sorts a listing, and fails if it was cut off. */
+    List<String> whole(String below, List<String> found) throws IOException {
+        if (found.size() > MOST_FILES) {
+            throw new IOException(location + "/" + below + " has more than the limit of " + MOST_FILES
+                    + " files. Delete old snapshots there, or move other files away");
+        }
+        return found.stream().sorted().toList();
+    }
+
+    @Override
+    public List<String> listAfter(String directory, String after, int most) throws IOException {
+        String start = prefix + directory;
+        return bucket.call("s3:ListBucket", s3 -> {
+            List<String> names = new ArrayList<>();
+            return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name())
+                            .prefix(start)
+                            .delimiter("/")
+                            .maxKeys(Math.min(most, PAGE))
+                            .startAfter(start + after))
+                    .contents()
+                    .limit(most)
+                    .subscribe(it -> names.add(it.key().substring(start.length())))
+                    .thenApply(done -> names);
+        });
+    }
+
+    @Override
+    public List<String> directories(String parent) throws IOException {
+        String start = prefix + parent;
+        return whole(parent, bucket.call("s3:ListBucket", s3 -> {
+            List<String> names = new ArrayList<>();
+            return s3.listObjectsV2Paginator(
+                            it -> it.bucket(bucket.name()).prefix(start).delimiter("/"))
+                    .commonPrefixes()
+                    .limit(MOST_FILES + 1)
+                    .subscribe(it -> names.add(
+                            it.prefix().substring(start.length(), it.prefix().length() - 1)))
+                    .thenApply(done -> names);
+        }));
+    }
+
+    /** A name sorts before all others that begin with it. */
+    @Override
+    public boolean has(String name) throws IOException {
+        return bucket
+                .call(
+                        "s3:ListBucket",
+                        s3 -> s3.listObjectsV2(it ->
+                                it.bucket(bucket.name()).prefix(prefix + name).maxKeys(1)))
+                .contents()
+                .stream()
+                .anyMatch(it -> it.key().equals(prefix + name));
+    }
+
+    @Override
+    public Optional<S3Versions> versions() {
+        return Optional.of(new S3Versions(this, bucket, prefix));
+    }
+
+    @Override
+    public InputStream open(String name) throws IOException {
+        return open(name, null);
+    }
+
+    InputStream open(String name, @Nullable String version) throws IOException {
+        try {
+            return new S3Download(bucket, prefix + name, version);
+        } catch (IOException e) {
+            if (S3Refusal.is("NoSuchKey", e)) {
+                throw new NoSuchFileException(location + "/" + name);
+            }
+            // Only an empty object has no first byte.
+            if (S3Refusal.is("InvalidRange", e)) {
+                return InputStream.nullInputStream();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public Upload create(String name) {
+        return new S3Upload(bucket, prefix + name);
+    }
+
+    @Override
+    public Instant tryToWrite() throws IOException {
+        String key = prefix + UUID.randomUUID();
+        CreateMultipartUploadResponse upload = bucket.call(
+                "s3:PutObject",
+                s3 -> s3.createMultipartUpload(it -> it.bucket(bucket.name()).key(key)));
+        S3Upload.abort(bucket, key, upload.uploadId());
+        return upload.sdkHttpResponse()
+                .firstMatchingHeader("Date")
+                .map(time -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(time)))
+                .orElseGet(Instant::now);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        bucket.call(
+                "s3:DeleteObject",
+                s3 -> s3.deleteObject(it -> it.bucket(bucket.name()).key(prefix + name)));
+    }
+
+    @Override
+    public String toString() {
+        return location.toString();
+    }
+
+    @Override
+    public void close() {
+        bucket.close();
+    }
+}

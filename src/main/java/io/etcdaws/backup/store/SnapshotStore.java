@@ -1,0 +1,126 @@
+package io.etcdaws.backup.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Files by name, in a directory or in an S3 bucket. {@code Snapshots} decides about names and contents.
+ *
+ * <p>All methods block. They fail with an {@link IOException} whose message says what failed and what to do. Thread-safe.
+ */
+public interface SnapshotStore extends AutoCloseable {
+    /** The names of all files that begin with this prefix, sorted. */
+    List<String> list(String prefix) throws IOException;
+
+    /** The same, but it goes on after a part that cannot be read. Only a directory has such parts. */
+    default List<String> list(String prefix, Obstacle skipped) throws IOException {
+        return list(prefix);
+    }
+
+    /** Is told about a directory or file that a listing cannot read. The listing goes on unless it throws. */
+    interface Obstacle {
+        void met(String name, IOException failure) throws IOException;
+    }
+
+    /** The first names, sorted, of the files directly in a directory that sort after a text. Neither includes the directory. */
+    default List<String> listAfter(String directory, String after, int most) throws IOException {
+        return list(directory).stream()
+                .map(name -> name.substring(directory.length()))
+                .filter(name -> !name.contains("/") && name.compareTo(after) > 0)
+                .limit(most)
+                .toList();
+    }
+
+    /** The names of the directories directly in one, sorted. That one ends with a slash, or is empty for the top. */
+    default List<String> directories(String parent) throws IOException {
+        return list(parent).stream()
+                .map(name -> name.substring(parent.length()))
+                .filter(name -> name.contains("/"))
+                .map(name -> name.substring(0, name.indexOf('/')))
+                .distinct()
+                .toList();
+    }
+
+    default boolean has(String name) throws IOException {
+        return list(name).contains(name);
+    }
+
+    /**
+     * Opens a file.
+     *
+     * @throws java.nio.file.NoSuchFileException if there is none of that name
+     */
+    InputStream open(String name) throws IOException;
+
+    /** Starts to write a file, which nobody sees before {@link Upload#commit}. */
+    Upload create(String name) throws IOException;
+
+    /** Returns false if the name is taken. */
+    default boolean writeText(String name, String text) throws IOException {
+        try (Upload file = create(name)) {
+            file.write(text.getBytes(StandardCharsets.UTF_8));
+            return file.commit();
+        }
+    }
+
+    /**
+     * Begins to write a file, discards it, and returns the store's time. That proves that files can be written, and
+     * keeps a node whose clock is wrong from naming or deleting the wrong snapshots.
+     */
+    Instant tryToWrite() throws IOException;
+
+    /** Empty if this kind of store has no versions. */
+    default Optional<S3Versions> versions() {
+        return Optional.empty();
+    }
+
+    /** Deletes a file, if it exists. */
+    void delete(String name) throws IOException;
+
+    /** For messages: the location as the operator wrote it. */
+    @Override
+    String toString();
+
+    @Override
+    void close();
+
+    /** The store has discarded what was written so far. A new upload may succeed. */
+    final class UploadLost extends IOException {
+        public UploadLost(IOException refusal) {
+            super(refusal.getMessage(), refusal.getCause());
+        }
+    }
+
+    /** A file that is being written. Closing it without {@link #commit} discards it. */
+    abstract class Upload extends OutputStream {
+        /**
+         * Makes the file visible as a whole.
+         *
+         * @return whether it did; false if another file of that name exists, which stays as it is
+         */
+        public abstract boolean commit() throws IOException;
+
+        @Override
+        public final void write(int oneByte) throws IOException {
+            write(new byte[] {(byte) oneByte}, 0, 1);
+        }
+
+        @Override
+        public abstract void write(byte[] bytes, int from, int length) throws IOException;
+    }
+
+    static MessageDigest sha256Digest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.etcdaws.backup.undo;
+
+import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.SnapshotChoice;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.protobuf.ProtobufReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The selected keys as they were at a revision.
+ *
+ * @param source where they were read, for people
+ */
+record Past(PastKeys keys, String source) {
+    /** Reads etcd's own history, or else the backup. */
+    record Reader(
+            KeySpace etcd, Optional<Backup> backup, Selection selection, Scratch scratch, Consumer<String> progress) {
+        Past read(long revision) throws IOException, CommandFailed {
+            try {
+                PastKeys keys = new PastKeys(selection, scratch);
+                readRanges(etcd, selection, revision, keys::add);
+                return new Past(keys, "etcd's own history");
+            } catch (KeySpace.Compacted e) {
+                if (backup.isEmpty()) {
+                    throw new CommandFailed(
+                            ExitCode.REFUSED,
+                            e.getMessage() + ", and there is no backup to read it from: " + Backup.NO_LOCATION);
+                }
+                return readBackup(backup.get(), revision);
+            }
+        }
+
+        private Past readBackup(Backup from, long revision) throws IOException, CommandFailed {
+            List<Snapshot> choice = SnapshotChoice.forRevision(revision, from.snapshots(), Snapshot::revision);
+            Set<String> obstacles = new LinkedHashSet<>();
+            for (Snapshot snapshot : choice) {
+                progress.accept("etcd has compacted revision " + revision + "; reading snapshot " + snapshot.point());
+                try {
+                    return readSnapshot(from, snapshot, revision);
+                } catch (Unusable | DamagedSnapshot e) {
+                    obstacles.add(String.valueOf(e.getMessage()));
+                } finally {
+                    scratch.clear();
+                }
+            }
+            String why = choice.stream().anyMatch(it -> it.revision() <= revision)
+                    ? String.join("; ", obstacles)
+                    : from.whyNothingEarlier();
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "etcd has compacted revision " + revision + ", and the backup does not have it: " + why);
+        }
+
+        private Past readSnapshot(Backup from, Snapshot snapshot, long revision) throws IOException {
+            scratch.requireSpace(snapshot.size());
+            Path file = scratch.directory().resolve("snapshot.db");
+            try (InputStream data = from.all().open(snapshot)) {
+                Files.copy(data, file);
+            }
+            PastKeys keys = new PastKeys(selection, scratch);
+            long reached;
+            try (DatabaseFile database = new DatabaseFile(file)) {
+                Files.delete(file);
+                if (database.compacted() > revision) {
+                    throw new Unusable("it was compacted before snapshot " + snapshot.point());
+                }
+                reached = database.revision();
+                database.visit("key", (position, change) -> {
+                    // The change of a deletion has no revision of its own.
+                    boolean belongs = position.getLong(0) <= revision;
+                    if (belongs) {
+                        keys.add(KeyChange.read(ProtobufReader.of(change)));
+                    }
+                    return belongs;
+                });
+            }
+            if (reached >= revision) {
+                return new Past(keys, "snapshot " + snapshot.point());
+            }
+            addChanges(from, reached, revision, keys);
+            return new Past(keys, "snapshot " + snapshot.point() + " and the recorded changes");
+        }
+
+        private void addChanges(Backup from, long after, long revision, PastKeys keys) throws IOException {
+            Dating.awaitRecorded(from.changes(), revision, progress);
+            List<ChangeFile> suspect = from.changes().suspectBetween(after, revision);
+            if (!suspect.isEmpty()) {
+                throw new Unusable(Provenance.describeSuspect(suspect.get(0)));
+            }
+            ChangePortions.End end =
+                    new ChangePortions(from.changes(), scratch).read(after, revision, (change, at) -> keys.add(change));
+            if (end.revision() < revision) {
+                throw new Unusable(end.obstacle().orElse("no later change is recorded")
+                        + " (the last revision that it has before is " + end.revision() + ")");
+            }
+        }
+    }
+
+    /** The revision cannot be reached from a snapshot. */
+    private static final class Unusable extends IOException {
+        Unusable(String why) {
+            super(why);
+        }
+    }
+
+    /** Passes on the selected keys in their order, and perhaps others between them. */
+    static void readRanges(KeySpace etcd, Selection selection, long revision, Watch.Listener listener)
+            throws IOException {
+        for (Selection.Range range : selection.ranges()) {
+            etcd.read(
+                    ByteString.fromArrayUnsafe(range.first().toBytes()),
+                    ByteString.fromArrayUnsafe(range.end().toBytes()),
+                    revision,
+                    listener);
+        }
+    }
+}

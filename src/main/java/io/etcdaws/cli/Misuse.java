@@ -1,8 +1,0 @@
-package io.etcdaws.cli;
-
-/** The command line is wrong. The message is one line, and a hint at the command's help is added to it. */
-public final class Misuse extends Exception {
-    public Misuse(String problem) {
-        super(problem);
-    }
-}

@@ -1,5 +1,0 @@
-/** What all commands share: how they declare options, plan, apply and report. */
-@NullMarked
-package io.etcdaws.cli;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands below {@code etcd-aws certificates}. */
-@NullMarked
-package io.etcdaws.commands.certificates;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Talks to etcd: probes peers and changes the membership. Contains no rules.
- *
- * <p>{@link LockedChange} explains a membership change step by step.
- */
-@NullMarked
-package io.etcdaws.etcd;
-
-import org.jspecify.annotations.NullMarked;

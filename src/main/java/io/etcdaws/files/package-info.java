@@ -1,5 +1,0 @@
-/** Reads and writes files safely. */
-@NullMarked
-package io.etcdaws.files;
-
-import org.jspecify.annotations.NullMarked;

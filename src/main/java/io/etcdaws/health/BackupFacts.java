@@ -1,0 +1,107 @@
+package io.etcdaws.health;
+
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.Checkup.Stored;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+
+/**
+ * Reads the store for a checkup, with a time limit.
+ *
+ * @param triesToWrite whether the checkup also tests the permissions to write, in the store and in the group
+ */
+public record BackupFacts(
+        Settings settings, Function<URI, SnapshotStore> stores, RecordingSource recording, boolean triesToWrite) {
+
+    /** Tells how the changes of a cluster are recorded; empty if they are not. */
+    public interface RecordingSource {
+        Optional<RecordingHealth> of(Snapshots snapshots, ClusterId cluster) throws IOException, CredentialsException;
+    }
+
+    Stored of(Observation seen) {
+        if (settings.snapshots().location().isEmpty()) {
+            return Stored.unread(Backups.NOT_CONFIGURED, Optional.empty());
+        }
+        URI location = settings.snapshots().location().get();
+        SnapshotStore store = stores.apply(location);
+        Snapshots snapshots = Snapshots.of(store, seen.group().name());
+        try {
+            // A long history takes long to list, so one request first shows whether the store answers.
+            Optional<SnapshotId> drilled = within(settings.aws().callTimeout(), location, snapshots::lastDrilled);
+            return within(settings.reconcile().timeout(), location, () -> read(seen, location, store, drilled));
+        } catch (IOException e) {
+            return Stored.unread(
+                    new Backups(Optional.of(location.toString()), Optional.empty(), Optional.empty()),
+                    Optional.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static <T> T within(Duration limit, URI location, Callable<T> work) throws IOException {
+        return Threads.within(
+                "read-backup", limit, location + " did not answer within " + Describe.duration(limit), work);
+    }
+
+    private Stored read(Observation seen, URI location, SnapshotStore store, Optional<SnapshotId> drilled)
+            throws IOException, CredentialsException {
+        Snapshots snapshots = Snapshots.of(store, seen.group().name());
+        Instant now = triesToWrite ? snapshots.now() : Instant.now();
+        Optional<ClusterId> serving = seen.clusters().view().map(ClusterView::id);
+        Optional<SnapshotPoint> newest = snapshots.newest(
+                snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
+        return new Stored(
+                Backups.after(
+                        Instant.now(),
+                        settings.snapshots().interval(),
+                        location.toString(),
+                        newest,
+                        Optional.empty(),
+                        snapshots.failedDrill()),
+                drilled.map(id -> snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at())),
+                snapshots.earlier(serving, seen.tag(), now),
+                newest.isPresent() && settings.changes().interval().isPresent()
+                        ? recording.of(snapshots, newest.get().id().cluster())
+                        : Optional.empty(),
+                checkVersioning(location, store),
+                Optional.empty());
+    }
+
+    /** Empty for a directory. */
+    public static Optional<Check> checkVersioning(URI location, SnapshotStore store) {
+        String name = "bucket";
+        return store.versions().map(versions -> {
+            try {
+                return versions.areKept()
+                        ? new Check(name, "it keeps deleted and overwritten files as versions", Optional.empty())
+                        : Check.warning(
+                                name,
+                                "it keeps no versions, so one node or one mistake can destroy all backups",
+                                "update the stack. For your own bucket, let noncurrent versions expire, and run: aws s3api put-bucket-versioning --bucket "
+                                        + location.getAuthority() + " --versioning-configuration Status=Enabled");
+            } catch (IOException e) {
+                return Check.warning(
+                        name,
+                        "cannot tell whether it keeps versions: " + e.getMessage(),
+                        "update the stack, or allow what etcd-aws iam-policy snapshots prints");
+            }
+        });
+    }
+}

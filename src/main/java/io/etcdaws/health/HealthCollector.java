@@ -1,0 +1,182 @@
+package io.etcdaws.health;
+
+import io.etcdaws.backup.commands.BackupAccess;
+import io.etcdaws.backup.commands.RecordingFacts;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.Checkup;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.Examiner;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsGroupSource;
+import io.etcdaws.platform.aws.BlockingCall;
+import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.etcd.client.MemberMetrics;
+import io.etcdaws.platform.etcd.credentials.CredentialFiles;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Collects the facts that {@code status}, {@code doctor} and the page show. It blocks. */
+public record HealthCollector(
+        Purpose purpose,
+        Settings settings,
+        ActorSystem<?> system,
+        MaintenanceClient client,
+        Function<URI, SnapshotStore> stores,
+        BackupFacts.RecordingSource recording) {
+    public enum Purpose {
+        /** It must answer fast, so it trusts what periodic mode knows about the recording. */
+        STATUS,
+        /** It lists all recorded changes, and tests a member's permissions to write. */
+        DOCTOR,
+        PAGE
+    }
+
+    public record Health(Observation seen, Policy policy, Checkup.Facts facts) {
+        public List<Check> checks() {
+            return Checkup.of(seen, policy, facts);
+        }
+    }
+
+    /** Collects for a command, which must also examine this node's data. */
+    public static Health collect(
+            Purpose purpose, Session session, Observation observed, Optional<PeriodicStatus> periodic)
+            throws CredentialsException {
+        Settings settings = session.settings();
+        ClusterAccess cluster = ClusterAccess.of(session);
+        Observation seen = new Examiner(settings).addTo(observed, settings.policy());
+        RecordingFacts recording = new RecordingFacts(
+                settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
+        return new HealthCollector(
+                        purpose,
+                        settings,
+                        session.system(),
+                        cluster.client(),
+                        BackupAccess.of(session)::presentStore,
+                        purpose == Purpose.STATUS ? recording::briefly : recording::of)
+                .collect(seen, periodic.flatMap(PeriodicStatus::open));
+    }
+
+    /** The open conditions are those of periodic mode, if it answers. */
+    public Health collect(Observation seen, Optional<List<Condition>> open) throws CredentialsException {
+        boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == Policy.Role.MEMBER;
+        Duration patience = purpose == Purpose.STATUS
+                ? settings.etcd().probeTimeout()
+                : settings.etcd().changeTimeout();
+        Map<Address, MemberMetrics> metrics = new HashMap<>();
+        Map<MemberId, Set<MemberId>> connections = new HashMap<>();
+        List<Duration> clocksOff = new ArrayList<>();
+        for (Answer answer :
+                askAll(seen.peers(), at -> client.metrics(settings.etcd().endpoint(at)), patience)) {
+            metrics.put(answer.address(), answer.metrics());
+            connections.put(answer.member(), answer.metrics().connected());
+            if (!answer.address().equals(seen.self().address())) {
+                answer.metrics().at().ifPresent(at -> clocksOff.add(Duration.between(at, answer.receivedAt())));
+            }
+        }
+        Map<String, Instant> certificates = new TreeMap<>();
+        Credentials credentials = new CredentialFiles(settings.etcd()).load();
+        credentials
+                .expiries()
+                .forEach(expiry -> certificates.merge(
+                        expiry.file(), expiry.notAfter(), (one, other) -> one.isBefore(other) ? one : other));
+        Optional<Map<Transition, String>> missingHooks = Optional.empty();
+        Optional<String> denied = Optional.empty();
+        AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
+        try {
+            missingHooks = Optional.of(BlockingCall.await(
+                    settings.aws(),
+                    () -> group.actions().missingHooks(seen.self(), seen.group().name())));
+            if (triesToWrite) {
+                // A heartbeat only delays an action that is under way.
+                for (Transition transition : Transition.values()) {
+                    BlockingCall.await(
+                            settings.aws(),
+                            () -> group.actions().hold(seen.self(), seen.group().name(), transition));
+                }
+            }
+        } catch (AwsFailure e) {
+            denied = Optional.of(String.valueOf(e.getMessage()));
+        } finally {
+            group.close();
+        }
+        Checkup.Facts facts = new Checkup.Facts(
+                Instant.now(),
+                denied,
+                missingHooks,
+                clocksOff.stream().max(Comparator.comparing(Duration::abs)),
+                certificates,
+                diskFree(),
+                Optional.ofNullable(metrics.get(seen.self().address()))
+                        .map(MemberMetrics::slowWrites)
+                        .orElse(OptionalDouble.empty()),
+                metrics.values().stream()
+                        .flatMapToLong(it -> it.quota().stream())
+                        .min(),
+                connections,
+                new BackupFacts(settings, stores, recording, triesToWrite).of(seen),
+                open);
+        return new Health(seen, settings.policy(), facts);
+    }
+
+    record Answer(Address address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}
+
+    /** Asks the members that serve, all at once. Leaves out those that do not report their metrics in time. */
+    static List<Answer> askAll(
+            Map<Address, PeerState> peers, Function<Address, CompletionStage<MemberMetrics>> ask, Duration limit) {
+        List<CompletableFuture<Answer>> calls = new ArrayList<>();
+        peers.forEach((address, state) -> {
+            if (state instanceof Serving serving) {
+                calls.add(ask.apply(address)
+                        .thenApply(it -> new Answer(address, serving.self(), it, Instant.now()))
+                        .toCompletableFuture());
+            }
+        });
+        Threads.endsWithin(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), limit);
+        return calls.stream()
+                .filter(it -> it.isDone() && !it.isCompletedExceptionally())
+                .map(Threads::await)
+                .toList();
+    }
+
+    private OptionalDouble diskFree() {
+        try {
+            FileStore disk = Files.getFileStore(settings.dataDirectory().path());
+            return OptionalDouble.of((double) disk.getUsableSpace() / disk.getTotalSpace());
+        } catch (IOException e) {
+            // The check of the data reports a directory that is missing or not readable.
+            return OptionalDouble.empty();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.etcdaws.health;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.health.page.RecordingView;
+import io.etcdaws.health.server.ManagementServer;
+import io.etcdaws.model.Condition;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.http.DirectHttp;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
+public record PeriodicStatus(
+        @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
+    record Shown(String kind, String message, String fix) {}
+
+    /** Without those of a kind that this version does not know. */
+    public Optional<List<Condition>> open() {
+        return Optional.ofNullable(conditions)
+                .map(all -> all.stream().flatMap(PeriodicStatus::parse).toList());
+    }
+
+    /** It tells what can be restored only if that includes the latest changes. */
+    public Optional<RecordingHealth> health(Settings settings) {
+        return Optional.ofNullable(recording)
+                .map(told -> new RecordingHealth(
+                        settings.changes().interval().orElse(Duration.ZERO),
+                        Optional.of(Duration.ofSeconds(told.behindSeconds())),
+                        Optional.ofNullable(told.failure())
+                                .map(it -> new RecorderState.Failure(it.reason(), Duration.ofSeconds(it.seconds()))),
+                        restorable(told)));
+    }
+
+    private static Optional<Restorable> restorable(RecordingView told) {
+        List<Restorable.Span> spans = Optional.ofNullable(told.spans()).orElse(List.of()).stream()
+                .map(it -> new Restorable.Span(
+                        Instant.parse(it.from()), Instant.parse(it.to()), it.firstRevision(), it.lastRevision()))
+                .toList();
+        return spans.isEmpty() || told.endsInGap() ? Optional.empty() : Optional.of(new Restorable(spans, false));
+    }
+
+    private static Stream<Condition> parse(Shown shown) {
+        return Stream.of(Condition.Kind.values())
+                .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
+                .map(kind -> new Condition(kind, shown.message(), shown.fix()));
+    }
+
+    /** Empty if periodic mode does not answer. */
+    public static Optional<PeriodicStatus> fetch(Settings settings) {
+        try {
+            return settings.managementAddress()
+                    .flatMap(
+                            address -> DirectHttp.fetch("http://" + ManagementServer.formatAddress(address) + "/status")
+                                    .join())
+                    .map(page -> new Gson().fromJson(page, PeriodicStatus.class));
+        } catch (JsonParseException e) {
+            return Optional.empty(); // another program listens there
+        }
+    }
+}

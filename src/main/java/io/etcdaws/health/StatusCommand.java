@@ -1,0 +1,66 @@
+package io.etcdaws.health;
+
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Query;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.util.Optional;
+
+/** Shows the cluster on one screen. */
+public final class StatusCommand implements Query {
+    private static final Option<String> GROUP = Option.of(
+            "--group",
+            "NAME",
+            StatusCommand::name,
+            "Show this auto scaling group, from any machine that reaches AWS and the members.");
+
+    @Override
+    public Usage usage() {
+        return Usage.of("status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
+                .withOptions(GROUP, Options.CONFIG, Options.TIMEOUT)
+                .withExample("status", "Show this node's cluster. The exit code is 0 only if all is well.")
+                .withExample(
+                        "status --group etcd",
+                        "The same from another machine, in the region of AWS_REGION or the AWS profile.");
+    }
+
+    private static String name(String text) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("the name is empty");
+        }
+        return text;
+    }
+
+    @Override
+    public Report run(Session session) throws CommandFailed, CredentialsException {
+        Optional<String> group = session.invocation().value(GROUP);
+        Settings settings = session.settingsFor(group);
+        Observation seen = observe(ClusterAccess.of(session), group.isPresent());
+        Optional<PeriodicStatus> periodic = group.isPresent() ? Optional.empty() : PeriodicStatus.fetch(settings);
+        HealthCollector.Health health =
+                HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, periodic);
+        return new StatusReport(health.seen(), health.policy(), health.facts()).report();
+    }
+
+    private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailed {
+        try {
+            return cluster.glance(fromOutside);
+        } catch (CommandFailed e) {
+            boolean elsewhere = e.exitCode() == ExitCode.METADATA || (e.exitCode() == ExitCode.GROUP && !fromOutside);
+            throw elsewhere
+                    ? new CommandFailed(
+                            e.exitCode(),
+                            e.getMessage()
+                                    + ". On a machine outside the group, set AWS_REGION and run: etcd-aws status --group NAME")
+                    : e;
+        }
+    }
+}

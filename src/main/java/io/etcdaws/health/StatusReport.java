@@ -1,0 +1,198 @@
+package io.etcdaws.health;
+
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.health.page.Card;
+import io.etcdaws.health.page.Problem;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.Checkup;
+import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.server.Cards;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Report;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code status} prints. What is unknown is a dash in the table, and is missing in JSON. */
+record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
+    private static final List<String> COLUMNS =
+            List.of("NAME", "ZONE", "LIFECYCLE", "ROLE", "HEALTH", "VERSION", "DATABASE", "QUOTA", "LAG");
+
+    private record Row(
+            String name,
+            String zone,
+            String lifecycle,
+            @Nullable String role,
+            String health,
+            @Nullable String version,
+            @Nullable Long databaseBytes,
+            @Nullable Long quotaPercent,
+            @Nullable Long lagEntries) {
+        List<String> cells() {
+            return Stream.of(
+                            name,
+                            zone,
+                            lifecycle,
+                            Objects.toString(role, ""),
+                            health,
+                            Objects.toString(version, ""),
+                            databaseBytes == null ? "" : Card.size(databaseBytes, OptionalLong.empty()),
+                            quotaPercent == null ? "" : quotaPercent + "%",
+                            Objects.toString(lagEntries, ""))
+                    .map(cell -> cell.isEmpty() ? "-" : cell)
+                    .toList();
+        }
+    }
+
+    private record ShownBackup(
+            boolean known,
+            @Nullable Instant restorableUntil,
+            @Nullable Long revision,
+            @Nullable Long behindSeconds,
+            @Nullable Instant lastDrill) {
+        String text() {
+            if (restorableUntil == null) {
+                return known ? "none" : "unknown";
+            }
+            String behind = behindSeconds == null
+                    ? ""
+                    : behindSeconds == 0
+                            ? ", no change is waiting"
+                            : ", " + Describe.duration(Duration.ofSeconds(behindSeconds)) + " behind";
+            return "restorable up to " + restorableUntil + " (revision " + revision + ")" + behind + "; last drill: "
+                    + Objects.toString(lastDrill, "never");
+        }
+    }
+
+    private record ShownPause(String by, Instant until, String reason) {}
+
+    private record Result(
+            boolean ok,
+            ClusterVerdict.Shown verdict,
+            String group,
+            List<Row> nodes,
+            ShownBackup backup,
+            @Nullable ShownPause pause,
+            List<Problem> problems) {}
+
+    Report report() {
+        List<Check> checks = Checkup.of(seen, policy, facts);
+        ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
+        Result result = new Result(
+                verdict.level() == ClusterVerdict.Level.OK,
+                verdict.shown(),
+                seen.group().name(),
+                Cards.of(seen, facts.quota(), address -> Optional.empty()).stream()
+                        .map(this::row)
+                        .toList(),
+                backup(),
+                seen.pause()
+                        .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
+                        .orElse(null),
+                Problem.in(checks));
+        return Report.of(lines(result), result).withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
+    }
+
+    private Row row(Card card) {
+        Optional<Serving> etcd = etcdOf(card).filter(Serving.class::isInstance).map(Serving.class::cast);
+        Optional<Long> size = etcd.map(it -> it.database().size()).filter(bytes -> bytes > 0);
+        boolean membersKnown =
+                seen.clusters().view().filter(it -> !it.members().isEmpty()).isPresent();
+        return new Row(
+                card.name(),
+                card.zone(),
+                card.lifecycle(),
+                membersKnown ? card.role() : null,
+                card.health(),
+                etcd.map(Serving::version).orElse(null),
+                size.orElse(null),
+                size.filter(any -> facts.quota().isPresent())
+                        .map(bytes -> 100 * bytes / facts.quota().orElseThrow())
+                        .orElse(null),
+                etcd.flatMap(this::lag).orElse(null));
+    }
+
+    private Optional<PeerState> etcdOf(Card card) {
+        Optional<InstanceId> instance = InstanceId.fromName(card.id());
+        return instance.isPresent()
+                ? instance.flatMap(seen.group()::find).flatMap(seen::etcdOn)
+                : seen.clusters().view().map(view -> view.states().get(MemberId.parseHex(card.id())));
+    }
+
+    /** The entries of the leader's log that a member has not applied. */
+    private Optional<Long> lag(Serving member) {
+        return seen.peers(Serving.class)
+                .filter(it -> it.leads() && it.healthy() && it.cluster().equals(member.cluster()) && member.index() > 0)
+                .findFirst()
+                .map(leader -> Math.max(0, leader.index() - member.index()));
+    }
+
+    private ShownBackup backup() {
+        Checkup.Stored stored = facts.stored();
+        Optional<Restorable.Span> last = Stream.concat(
+                        stored.recording().flatMap(RecordingHealth::restorable).flatMap(Restorable::last).stream(),
+                        stored
+                                .backups()
+                                .newest()
+                                .map(it ->
+                                        new Restorable.Span(it.takenAt(), it.takenAt(), it.revision(), it.revision()))
+                                .stream())
+                .max(Comparator.comparingLong(Restorable.Span::lastRevision).thenComparing(Restorable.Span::to));
+        return new ShownBackup(
+                stored.isKnownTo(policy.role()),
+                last.map(it -> Restorable.Span.roundUp(it.to())).orElse(null),
+                last.map(Restorable.Span::lastRevision).orElse(null),
+                stored.recording()
+                        .flatMap(RecordingHealth::behind)
+                        .map(it -> it.plusMillis(999).toSeconds())
+                        .orElse(null),
+                stored.lastDrill().orElse(null));
+    }
+
+    private static List<String> lines(Result result) {
+        List<String> lines = new ArrayList<>(List.of(result.verdict().text(), ""));
+        List<List<String>> table = Stream.concat(
+                        Stream.of(COLUMNS), result.nodes().stream().map(Row::cells))
+                .toList();
+        table.forEach(row -> lines.add(aligned(row, table)));
+        lines.addAll(List.of("", "Backup: " + result.backup().text()));
+        if (!result.problems().isEmpty()) {
+            lines.addAll(List.of("", "Needs attention:"));
+        }
+        result.problems().forEach(it -> lines.addAll(List.of("- " + it.text(), "  To fix: " + it.fix())));
+        // Others choose the names of members and the reason of a pause.
+        return lines.stream()
+                .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"))
+                .toList();
+    }
+
+    private static String aligned(List<String> row, List<List<String>> table) {
+        return IntStream.range(0, row.size())
+                .mapToObj(column -> {
+                    int width = table.stream()
+                            .mapToInt(it -> it.get(column).length())
+                            .max()
+                            .orElseThrow();
+                    return row.get(column) + " ".repeat(width - row.get(column).length());
+                })
+                .collect(Collectors.joining("  "))
+                .stripTrailing();
+    }
+}

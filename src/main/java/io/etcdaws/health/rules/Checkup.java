@@ -1,0 +1,102 @@
+package io.etcdaws.health.rules;
+
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.EarlierSnapshots;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Examines this node and its cluster, for {@code doctor}, {@code status} and the page. What is unknown is never ok. */
+public final class Checkup {
+    /**
+     * Facts that a round does not observe.
+     *
+     * @param now the wall clock
+     * @param denied why AWS denied a call that changes nothing, if it did
+     * @param missingHooks the configured lifecycle hooks that the group does not have; empty if AWS did not tell
+     * @param clockOff the largest difference between this node's clock and another node's, if known
+     * @param certificates when each file expires
+     * @param diskFree the free share of the disk with etcd's data
+     * @param slowWrites the share of writes to it that took longer than a heartbeat
+     * @param quota of the databases
+     * @param connections the members that each member is connected to, as its own metrics say
+     * @param open the conditions of periodic mode; empty if it does not answer
+     */
+    public record Facts(
+            Instant now,
+            Optional<String> denied,
+            Optional<Map<Transition, String>> missingHooks,
+            Optional<Duration> clockOff,
+            Map<String, Instant> certificates,
+            OptionalDouble diskFree,
+            OptionalDouble slowWrites,
+            OptionalLong quota,
+            Map<MemberId, Set<MemberId>> connections,
+            Stored stored,
+            Optional<List<Condition>> open) {
+        boolean wasDrilledWithin(Duration time) {
+            return stored.lastDrill().filter(at -> at.plus(time).isAfter(now)).isPresent();
+        }
+    }
+
+    /**
+     * What the store has.
+     *
+     * @param lastDrill when a snapshot was last restored in a drill
+     * @param earlier snapshots with data that the cluster lacks
+     * @param recording empty if no changes are recorded
+     * @param problem why all this is unknown
+     */
+    public record Stored(
+            Backups backups,
+            Optional<Instant> lastDrill,
+            Optional<EarlierSnapshots> earlier,
+            Optional<RecordingHealth> recording,
+            Optional<Check> bucket,
+            Optional<String> problem) {
+        public static Stored unread(Backups backups, Optional<String> problem) {
+            return new Stored(backups, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), problem);
+        }
+
+        /** Only on a member does a missing location mean that there is no backup. */
+        public boolean isKnownTo(Policy.Role role) {
+            return problem.isEmpty()
+                    && (role == Policy.Role.MEMBER || backups.location().isPresent());
+        }
+    }
+
+    private Checkup() {}
+
+    /** All checks, at least one line for each. Only a member checks its own machine. */
+    public static List<Check> of(Observation seen, Policy policy, Facts facts) {
+        boolean isMember = policy.role() == Policy.Role.MEMBER;
+        Checklist list = new Checklist(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen), facts);
+        EtcdChecks etcd = new EtcdChecks(seen, facts, list);
+        MachineChecks machine = new MachineChecks(seen, facts, list);
+        new GroupChecks(seen, facts, isMember, list).checkAws();
+        etcd.checkNodes();
+        machine.checkCertificates();
+        if (isMember) {
+            machine.checkMachine();
+            machine.checkData();
+        }
+        etcd.checkDatabase();
+        new BackupChecks(facts, policy.role(), list).checkBackups();
+        facts.open().ifPresent(any -> list.end("jobs", "none has failed or stalled"));
+        facts.stored().bucket().ifPresent(list::add);
+        list.reportConditions(DataComparison.NAME);
+        return list.checks();
+    }
+}

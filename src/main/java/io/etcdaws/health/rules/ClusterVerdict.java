@@ -1,0 +1,149 @@
+package io.etcdaws.health.rules;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import java.util.List;
+import java.util.Optional;
+
+/** Whether the cluster serves, how many voters may still fail, and whether all is well: for {@code status}, {@code doctor} and the page. */
+public record ClusterVerdict(Level level, String state, String detail) {
+    private static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
+    private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
+    private static final String ASK_ANOTHER = ". Ask another node";
+
+    public enum Level {
+        OK,
+        /** All voters are healthy. Only the checks can show that all is well. */
+        UNCHECKED,
+        WARNING,
+        PROBLEM,
+        /** The cluster accepts no writes, as far as this machine can see. */
+        DOWN
+    }
+
+    public ClusterVerdict(Level level, String state) {
+        this(level, state, "");
+    }
+
+    public static ClusterVerdict unknown(String why) {
+        return new ClusterVerdict(Level.PROBLEM, "Unknown", why);
+    }
+
+    /** What the members alone show. It is never OK. */
+    public static ClusterVerdict of(Observation seen) {
+        if (seen.clusters().isSeveral()) {
+            return new ClusterVerdict(Level.DOWN, "Split", "the group has more than one cluster");
+        }
+        if (seen.peers(Serving.class).anyMatch(it -> it.database().corrupt())) {
+            return new ClusterVerdict(Level.DOWN, "Not serving", "etcd has raised the alarm CORRUPT");
+        }
+        Optional<ClusterView> view = seen.clusters().view();
+        int voters = view.map(it -> it.voters().size()).orElse(0);
+        int healthy = view.map(ClusterView::healthyVoters).orElse(0);
+        if (seen.clusters().serves() && healthy < ClusterView.quorumOf(voters)) {
+            return new ClusterVerdict(Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters");
+        }
+        if (view.filter(it -> mayBeIsolated(seen, it)).isPresent()) {
+            return new ClusterVerdict(Level.DOWN, "No quorum seen", "this node reaches no other voter" + ASK_ANOTHER);
+        }
+        if (voters > 0) {
+            return of(
+                    voters,
+                    healthy,
+                    seen.group().desiredInstances(),
+                    view.orElseThrow().noSpace());
+        }
+        boolean hasSilentMember =
+                seen.dataDirectory().identity().isPresent() && ClusterFinder.isUnresponsive(seen.ownEtcd());
+        if (view.isEmpty()
+                && !hasSilentMember
+                && seen.tag().filter(tag -> !tag.forming()).isEmpty()
+                && !seen.reachesNoOther()) {
+            return NO_CLUSTER;
+        }
+        return seen.reachesNoOther()
+                ? new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER)
+                : new ClusterVerdict(Level.DOWN, "No working cluster found");
+    }
+
+    /**
+     * The same from numbers.
+     *
+     * @param healthy the voters that serve and reach each other
+     * @param wanted how many voters there should be
+     * @param full whether etcd refuses writes, because its database is full
+     */
+    public static ClusterVerdict of(int voters, int healthy, int wanted, boolean full) {
+        int quorum = ClusterView.quorumOf(voters);
+        int spare = healthy - quorum;
+        if (voters == 0) {
+            return NO_CLUSTER;
+        }
+        if (spare < 0) {
+            return new ClusterVerdict(
+                    Level.DOWN, "No quorum", "etcd needs " + quorum + " of its " + Describe.count(voters, "voter"));
+        }
+        if (full) {
+            return new ClusterVerdict(Level.DOWN, "Read-only", "the database is full");
+        }
+        String count = healthy + " of " + Describe.count(voters, "voter");
+        String left = ", " + (spare < NUMBERS.size() ? NUMBERS.get(spare) : "" + spare) + " can fail";
+        if (healthy < voters) {
+            return new ClusterVerdict(Level.PROBLEM, "Degraded", count + " healthy" + left);
+        }
+        if (voters < wanted) {
+            return new ClusterVerdict(
+                    Level.PROBLEM, "Incomplete", voters + " of " + wanted + " voters have joined" + left);
+        }
+        return new ClusterVerdict(spare == 0 ? Level.WARNING : Level.UNCHECKED, "Serving", count + left);
+    }
+
+    private static boolean mayBeIsolated(Observation seen, ClusterView view) {
+        long reached = view.voters().stream()
+                .map(view::stateOf)
+                .filter(PeerState.MemberWithData.class::isInstance)
+                .count();
+        return seen.ownEtcd() instanceof PeerState.MemberWithData
+                && reached == 1
+                && view.voters().size() > 1;
+    }
+
+    /** The final verdict. */
+    public ClusterVerdict after(List<Check> checks) {
+        return after(
+                !checks.stream().allMatch(Check::holds),
+                checks.stream().anyMatch(it -> it.fix().isPresent()));
+    }
+
+    public ClusterVerdict after(boolean problem, boolean warning) {
+        if (fails()) {
+            return this;
+        }
+        if (problem) {
+            return new ClusterVerdict(Level.PROBLEM, "Serving, but needs attention", detail);
+        }
+        return warning || level == Level.WARNING
+                ? new ClusterVerdict(Level.WARNING, "Serving, with a warning", detail)
+                : new ClusterVerdict(Level.OK, "Healthy", detail);
+    }
+
+    public String text() {
+        return detail.isEmpty() ? state : state + ": " + detail;
+    }
+
+    /** Whether it is worse than a warning. */
+    public boolean fails() {
+        return level == Level.PROBLEM || level == Level.DOWN;
+    }
+
+    /** The verdict as the JSON of commands shows it. */
+    public record Shown(Level level, String text) {}
+
+    public Shown shown() {
+        return new Shown(level, text());
+    }
+}

@@ -1,0 +1,131 @@
+package io.etcdaws.health.rules;
+
+import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.membership.rules.UnreadableMembers;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks the members, their versions and their databases. */
+record EtcdChecks(Observation seen, Facts facts, Checklist list) {
+    void checkNodes() {
+        for (Instance instance : seen.group().expected()) {
+            PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
+            if (state instanceof Serving serving) {
+                if (!serving.healthy() && !serving.database().corrupt()) {
+                    list.fail(
+                            "nodes",
+                            instance.id() + " is not connected to a quorum",
+                            "open port 2380 between the nodes, in both directions");
+                }
+                serving.members().stream()
+                        .filter(other -> isIsolated(serving, other))
+                        .forEach(other -> list.fail(
+                                "nodes",
+                                instance.id() + " has no connection to " + other,
+                                "open port 2380 between the two, in both directions"));
+            } else if (state.runsUnreadably()) {
+                list.fail("nodes", instance.id() + " " + state.describe(), UnreadableMembers.FIX);
+            } else {
+                list.fail(
+                        "nodes",
+                        instance.id() + " " + state.describe(),
+                        state instanceof NotServing
+                                ? "on that node, see: journalctl -u etcd -u etcd-aws"
+                                : "open ports 2379 and 2380 between the nodes; on that node, see: journalctl -u etcd");
+            }
+        }
+        list.end("nodes", "etcd on each node answers this one, and is connected to the others");
+        if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
+            UnreadableMembers.in(seen)
+                    .ifPresentOrElse(
+                            running -> list.fail(
+                                    "cluster", "etcd runs, but this node cannot read its state", UnreadableMembers.FIX),
+                            () -> list.fail(
+                                    "cluster",
+                                    "no member of a cluster answers",
+                                    "start etcd on the nodes that have its data. If there are none: etcd-aws snapshot restore latest"));
+        }
+        ClusterVerdict verdict = ClusterVerdict.of(seen);
+        reportVoters(verdict);
+        if (verdict.level() == ClusterVerdict.Level.DOWN) {
+            list.end(new Check(
+                    "cluster",
+                    "the cluster accepts no writes, as far as this machine can see",
+                    Optional.of("correct the other problems first")));
+        } else {
+            list.end("cluster", "it has quorum");
+        }
+        checkVersions();
+    }
+
+    /** Gives the verdict a reason and a fix, if no other check does. */
+    private void reportVoters(ClusterVerdict verdict) {
+        boolean explained = !list.allHold() || verdict.level() == ClusterVerdict.Level.DOWN;
+        if (verdict.fails() && !explained) {
+            list.fail(
+                    "cluster",
+                    "not all members are healthy voters",
+                    "wait while a node joins or leaves. To see the next step, run: etcd-aws plan");
+        } else if (verdict.level() == ClusterVerdict.Level.WARNING
+                && seen.group().desiredInstances() == 1) {
+            list.add(Check.warning(
+                    "cluster", "the cluster stops if one instance fails", "give the group three instances"));
+        }
+    }
+
+    /** Whether both run, but cannot reach each other. */
+    private boolean isIsolated(Serving one, Member other) {
+        return !other.id().equals(one.self())
+                && ClusterFinder.whereItServes(other.id(), one.cluster(), seen.peers())
+                        .isPresent()
+                && !facts.connections()
+                        .getOrDefault(one.self(), Set.of(other.id()))
+                        .contains(other.id());
+    }
+
+    private void checkVersions() {
+        List<String> versions = seen.etcdVersions();
+        versions.stream()
+                .filter(version -> !Defragmentation.isSafe(version))
+                .forEach(version -> list.fail(
+                        "versions",
+                        "etcd " + version
+                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
+                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
+        if (versions.isEmpty()) {
+            list.unknownWithoutEtcd("versions");
+        }
+        list.end("versions", "etcd " + String.join(", ", versions));
+    }
+
+    void checkDatabase() {
+        long largest = seen.peers(Serving.class)
+                .map(Serving::database)
+                .mapToLong(Database::size)
+                .max()
+                .orElse(0);
+        if (facts.quota().isPresent()
+                && largest > Defragmentation.SHORT * facts.quota().getAsLong()) {
+            list.fail(
+                    "database",
+                    "it has " + largest / 1_000_000 + " of at most "
+                            + facts.quota().getAsLong() / 1_000_000 + " MB",
+                    "etcd-aws defrag. If that is not enough, see \"The database is nearly full\" in docs/alerts.md");
+        }
+        if (seen.etcdVersions().isEmpty()) {
+            list.unknownWithoutEtcd("database");
+        }
+        list.end("database", "it has " + largest / 1_000_000 + " MB");
+    }
+}

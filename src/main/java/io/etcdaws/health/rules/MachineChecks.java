@@ -1,0 +1,84 @@
+package io.etcdaws.health.rules;
+
+import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.membership.rules.OwnData;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Checks this machine's certificates, clock, disk and data. */
+record MachineChecks(Observation seen, Facts facts, Checklist list) {
+    private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
+    private static final double LEAST_DISK_FREE = 0.1;
+    private static final double MOST_SLOW_WRITES = 0.01;
+
+    void checkCertificates() {
+        facts.certificates()
+                .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
+                        .ifPresent(expires -> list.fail("certificates", expires.message(), expires.fix())));
+        list.end("certificates", facts.certificates().isEmpty() ? "none are used" : "none expires soon");
+    }
+
+    void checkMachine() {
+        facts.clockOff()
+                .filter(off -> off.abs().compareTo(MOST_CLOCK_OFF) > 0)
+                .ifPresent(off -> list.fail(
+                        "clock",
+                        "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
+                        "start a time service on all nodes: systemctl enable --now chronyd"));
+        if (facts.clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
+            list.unknownWithoutEtcd("clock");
+        }
+        list.end("clock", facts.clockOff().isPresent() ? "it agrees with another node's" : "there is no other node");
+        if (facts.diskFree().isEmpty()) {
+            list.fail(
+                    "disk",
+                    "cannot tell how much of the disk is free",
+                    "run this as root, and set etcd.data-dir to the directory that etcd uses");
+        }
+        if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
+            list.fail(
+                    "disk",
+                    "less than 10 % of the disk with etcd's data is free",
+                    "delete member.old-* in etcd's data directory, or enlarge the volume");
+        }
+        if (facts.slowWrites().orElse(0) > MOST_SLOW_WRITES) {
+            list.fail(
+                    "disk",
+                    "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
+                    "see \"The disk is slow\" in docs/alerts.md");
+        }
+        if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
+            list.fail("disk", "etcd does not report its write latency", "let this node read /metrics of its etcd");
+        } else if (facts.slowWrites().isEmpty()) {
+            list.unknownWithoutEtcd("disk");
+        }
+        list.end("disk", "it is fast enough and has space");
+    }
+
+    void checkData() {
+        Optional<DataDirectory.Identity> onDisk = seen.dataDirectory().identity();
+        Optional<InstanceId> copied =
+                seen.dataDirectory().copiedFrom(seen.self().id());
+        if (copied.isPresent()) {
+            list.fail("data", "it was copied from " + copied.get(), OwnData.fixOfCopy("instance " + copied.get()));
+        } else if (seen.dataDirectory().content() == DataDirectory.Content.WITHOUT_LOG) {
+            list.fail("data", Describe.ownData(seen.dataDirectory()), OwnData.FIX_WITHOUT_LOG);
+        } else if (onDisk.isEmpty()) {
+            list.fail(
+                    "data",
+                    Describe.ownData(seen.dataDirectory()),
+                    "run this as root, and set etcd.data-dir to the directory that etcd uses");
+        } else if (seen.ownEtcd() instanceof Serving serving
+                && !serving.self().equals(onDisk.get().member())) {
+            list.fail("data", "etcd on this node uses other data", "set etcd.data-dir to the directory that etcd uses");
+        }
+        list.end("data", Describe.ownData(seen.dataDirectory()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.etcdaws.health.rules;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.EtcdVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds what stands in the way of an upgrade of etcd to another minor version. */
+public final class Upgrade {
+    private static final Set<String> REMOVED_IN_3_5 =
+            Set.of("debug", "log-output", "log-package-levels", "experimental-backend-bbolt-freelist-type");
+    private static final Set<String> REMOVED_IN_3_6 = Set.of("enable-v2", "experimental-enable-v2v3");
+    private static final Set<String> REMOVED_IN_3_7 = Set.of("discovery", "discovery-proxy");
+
+    /** The patch level that a version needs before it is upgraded. */
+    private static final Map<EtcdVersion, Integer> READY = Map.of(new EtcdVersion(3, 5), 32, new EtcdVersion(3, 6), 11);
+
+    private final EtcdVersion target;
+    private final List<Check> checks = new ArrayList<>();
+
+    private Upgrade(EtcdVersion target) {
+        this.target = target;
+    }
+
+    /**
+     * Checks an upgrade.
+     *
+     * @param options those that etcd on this node was started with; empty if they cannot be seen
+     * @param v2Keys whether its data has keys of the v2 API
+     */
+    public static List<Check> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys) {
+        Upgrade upgrade = new Upgrade(target);
+        seen.etcdVersions().forEach(upgrade::checkVersion);
+        upgrade.checkOptions(options);
+        if (v2Keys && target.atLeast(3, 6)) {
+            upgrade.fail(
+                    "the data has keys of the v2 API, and " + target + " does not start with them",
+                    "migrate or delete them; see \"Upgrade from etcd 2\" in docs/upgrades.md");
+        }
+        if (upgrade.checks.isEmpty()) {
+            upgrade.checks.add(new Check(
+                    "upgrade", "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md", Optional.empty()));
+        }
+        return upgrade.checks;
+    }
+
+    private void checkVersion(String text) {
+        EtcdVersion version = EtcdVersion.parse(text);
+        if (version.equals(target)) {
+            return;
+        }
+        if (version.atLeast(target.major(), target.minor())) {
+            fail("etcd " + text + " is newer than " + target, "see \"Roll back\" in docs/upgrades.md");
+            return;
+        }
+        EtcdVersion next = new EtcdVersion(version.major(), version.minor() + 1);
+        if (!next.equals(target)) {
+            fail("etcd " + text + " cannot be upgraded to " + target + " directly", "upgrade to " + next + " first");
+        } else if (EtcdVersion.patchOf(text) < READY.getOrDefault(version, 0)) {
+            fail(
+                    "etcd " + text + " is too old for an upgrade to " + target,
+                    "install " + version + "." + READY.get(version) + " or newer on all nodes first");
+        }
+    }
+
+    private void checkOptions(Set<String> options) {
+        if (options.isEmpty()) {
+            fail("the options of etcd on this node cannot be seen", "start etcd, and run this as root");
+        }
+        options.stream()
+                .filter(option -> target.atLeast(3, removedIn(option)))
+                .forEach(option -> fail(
+                        "etcd runs with " + option + ", which " + target + " does not know",
+                        "remove it, or use the option that etcd --help names in its place"));
+    }
+
+    /** The minor version of etcd 3 that does not start with this option any more. */
+    private static int removedIn(String option) {
+        if (REMOVED_IN_3_5.contains(option)) {
+            return 5;
+        }
+        if (REMOVED_IN_3_6.contains(option) || option.startsWith("proxy")) {
+            return 6;
+        }
+        return REMOVED_IN_3_7.contains(option) || option.startsWith("experimental-") ? 7 : Integer.MAX_VALUE;
+    }
+
+    private void fail(String finding, String fix) {
+        checks.add(new Check("upgrade", finding, Optional.of(fix)));
+    }
+}

@@ -1,0 +1,45 @@
+package io.etcdaws.health.server;
+
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.model.Describe;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+
+/**
+ * Answers {@code /health/live}: whether rounds continue. Their results do not matter, because a restart would not
+ * improve them.
+ */
+public final class Liveness implements RoundListener {
+    private final InstantSource clock;
+    private final Duration limit;
+
+    /** When the current round began, or the next one must begin. */
+    private volatile Instant expected;
+
+    /** The limit is how long a round may last, and how late it may begin. */
+    public Liveness(InstantSource clock, Duration limit) {
+        this.clock = clock;
+        this.limit = limit;
+        this.expected = clock.instant();
+    }
+
+    @Override
+    public void began(Instant at) {
+        expected = at;
+    }
+
+    @Override
+    public void ended(Round round) {
+        expected = round.endedAt().plus(round.nextIn());
+    }
+
+    /** Empty if rounds continue. */
+    List<String> problems() {
+        Duration late = Duration.between(expected, clock.instant());
+        String problem = "the next round is " + Describe.duration(late) + " late; the limit is ";
+        return late.compareTo(limit) > 0 ? List.of(problem + Describe.duration(limit)) : List.of();
+    }
+}

@@ -1,0 +1,104 @@
+package io.etcdaws.health.server;
+
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.Problem;
+import io.etcdaws.health.page.RecordingView;
+import io.etcdaws.health.page.Severity;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.Progress;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The texts at the top of a node's page. */
+final class NodeView {
+
+    private NodeView() {}
+
+    static RecordingView recording(RecordingHealth health) {
+        return new RecordingView(
+                health.behind().orElse(Duration.ZERO).toSeconds(),
+                health.failure()
+                        .map(it -> new RecordingView.Failure(
+                                it.reason(), it.lasting().toSeconds()))
+                        .orElse(null),
+                health.condition()
+                        .filter(it -> it.kind() == Condition.Kind.RECORDING_BEHIND)
+                        .isPresent(),
+                health.restorable()
+                        .map(it -> it.spans().stream().map(NodeView::span).toList())
+                        .orElse(null),
+                health.restorable().filter(Restorable::endsInGap).isPresent());
+    }
+
+    private static RecordingView.Span span(Restorable.Span span) {
+        return new RecordingView.Span(
+                span.from().toString(), span.to().toString(), span.firstRevision(), span.lastRevision());
+    }
+
+    static String title(Observation seen) {
+        return "Group " + seen.group().name() + ", seen by " + seen.self().id();
+    }
+
+    /** Empty if nothing is going on. */
+    static String detail(Decision decision) {
+        return decision.progress() == Progress.NOTHING_TO_DO
+                ? ""
+                : "Now: " + decision.summary() + ", because "
+                        + decision.reason().why();
+    }
+
+    /** While the cluster works, a wait is part of a normal change. */
+    static boolean needsHelp(Decision decision, Headline headline) {
+        boolean stuck = decision.progress() == Progress.REFUSES || headline.severity() == Severity.BAD;
+        return stuck && !decision.fix().isEmpty();
+    }
+
+    /** Adds what only the checks have found. The round has newer advice about nodes that are down. */
+    static List<Problem> withChecks(List<Problem> known, List<Check> checks, ClusterVerdict ofMembers) {
+        boolean explained = ofMembers.fails() && !known.isEmpty();
+        List<Check> more = checks.stream()
+                .filter(check -> !(explained && Set.of("nodes", "cluster").contains(check.name())))
+                .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
+                .toList();
+        return Stream.concat(known.stream(), Problem.in(more).stream()).toList();
+    }
+
+    /** Members that only their own instance or an operator can bring back. */
+    static List<Problem> unhealthyVoters(Observation seen) {
+        return SeenCluster.withQuorum(seen).stream()
+                .flatMap(view -> view.voters().stream()
+                        .filter(voter -> !view.healthy(voter))
+                        .flatMap(voter -> seen.instanceOf(voter).filter(Instance::expected).stream()
+                                .map(instance -> describeUnhealthy(instance, voter, view))))
+                .toList();
+    }
+
+    /** A node that cannot reach a member does not know whether it serves. */
+    private static Problem describeUnhealthy(Instance instance, Member voter, ClusterView view) {
+        boolean certain =
+                view.healthyVoters() >= ClusterView.quorumOf(view.voters().size())
+                        && !(view.stateOf(voter) instanceof PeerState.Rejected);
+        return certain
+                ? new Problem(
+                        "etcd on " + instance.id() + " does not answer this node",
+                        "if another node's page says the same for some minutes, replace the instance: aws autoscaling"
+                                + " terminate-instance-in-auto-scaling-group --instance-id " + instance.id()
+                                + " --no-should-decrement-desired-capacity")
+                : new Problem(
+                        "this node cannot query etcd on " + instance.id(),
+                        "open ports 2379 and 2380 between the nodes. Do not terminate any instance");
+    }
+}

@@ -1,0 +1,12 @@
+package io.etcdaws.health.server;
+
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import java.util.concurrent.CompletionStage;
+
+/** Probes this node's own etcd. */
+@FunctionalInterface
+public interface OwnEtcd {
+    /** Does not block. */
+    CompletionStage<PeerState> probe(Address self);
+}

@@ -1,0 +1,51 @@
+package io.etcdaws.health.server;
+
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.model.Observation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The checks for the page. They cost requests to AWS, so they run only while a page is open, once a round at most. Not thread-safe. */
+public final class PageChecks {
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(10);
+    private static final Duration UNTIL_OUTDATED = Duration.ofMinutes(2);
+
+    /** Starts the checks, and does not wait for them. */
+    public interface Starter {
+        CompletableFuture<List<Check>> start(Observation seen, Optional<RecordingHealth> recording);
+    }
+
+    private record Attempt(Instant observedAt, Instant startedAt, CompletableFuture<List<Check>> result) {}
+
+    private final Starter starter;
+    private Optional<Attempt> latest = Optional.empty();
+    private Optional<Attempt> previous = Optional.empty();
+
+    PageChecks(Starter starter) {
+        this.starter = starter;
+    }
+
+    /** Empty while there is no recent result. */
+    Optional<List<Check>> of(Observation seen, Optional<RecordingHealth> recording, Instant now) {
+        if (latest.stream()
+                .allMatch(it -> it.result().isDone()
+                        && !it.observedAt().equals(seen.now())
+                        && !now.isBefore(it.startedAt().plus(SHORTEST_PAUSE)))) {
+            previous = latest;
+            latest = Optional.of(
+                    new Attempt(seen.now(), now, starter.start(seen, recording).exceptionally(PageChecks::failed)));
+        }
+        return latest.filter(it -> it.result().isDone())
+                .or(() -> previous.filter(it -> now.isBefore(it.startedAt().plus(UNTIL_OUTDATED))))
+                .map(it -> it.result().join());
+    }
+
+    private static List<Check> failed(Throwable failure) {
+        return List.of(
+                new Check("node", "the checks could not run: " + failure.getMessage(), Optional.of("etcd-aws doctor")));
+    }
+}

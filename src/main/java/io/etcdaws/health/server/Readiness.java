@@ -1,0 +1,160 @@
+package io.etcdaws.health.server;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.os.MonotonicClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers {@code /health/ready}.
+ *
+ * <p>A member is ready if its etcd is a healthy voter right now, in the cluster that the last round saw, and is not leaving. A proxy is
+ * ready if the last round saw a cluster with quorum and the peers file exists. A failed round does not change readiness, because
+ * etcd works without AWS.
+ */
+public final class Readiness implements RoundListener {
+    /** How long the result of a probe is reused. */
+    static final Duration REUSED_FOR = Duration.ofSeconds(1);
+
+    private record Probe(Instant at, CompletableFuture<PeerState> state) {}
+
+    private final MonotonicClock clock;
+    private final Liveness rounds;
+    private final Optional<OwnEtcd> etcd;
+    private final Supplier<CompletionStage<Boolean>> peersFilePresent;
+    private volatile Optional<Round> observed = Optional.empty();
+    private volatile boolean leads;
+    private @Nullable Probe last;
+
+    private Readiness(
+            MonotonicClock clock,
+            Duration latest,
+            Optional<OwnEtcd> etcd,
+            Supplier<CompletionStage<Boolean>> peersFilePresent) {
+        this.clock = clock;
+        this.rounds = new Liveness(clock, latest);
+        this.etcd = etcd;
+        this.peersFilePresent = peersFilePresent;
+    }
+
+    /**
+     * The readiness of a member.
+     *
+     * @param latest how late the next round may end
+     * @param etcd never called twice at once
+     */
+    public static Readiness ofMember(MonotonicClock clock, Duration latest, OwnEtcd etcd) {
+        return new Readiness(clock, latest, Optional.of(etcd), () -> completedFuture(true));
+    }
+
+    /** The same for a proxy. */
+    public static Readiness ofProxy(
+            MonotonicClock clock, Duration latest, Supplier<CompletionStage<Boolean>> peersFilePresent) {
+        return new Readiness(clock, latest, Optional.empty(), peersFilePresent);
+    }
+
+    public boolean leads() {
+        return leads;
+    }
+
+    @Override
+    public void ended(Round round) {
+        rounds.ended(round);
+        if (round.observation().isPresent()) {
+            observed = Optional.of(round);
+        }
+    }
+
+    /** Why this node is not ready, in one sentence each. Does not block and never fails. Thread-safe. */
+    CompletionStage<List<String>> problems() {
+        return observed.map(this::problems)
+                .orElse(completedFuture(List.of("no round has finished yet")))
+                .exceptionally(failure -> List.of("unexpected error: " + failure));
+    }
+
+    private CompletionStage<List<String>> problems(Round round) {
+        Observation seen = round.observation().orElseThrow();
+        List<String> problems = new ArrayList<>(rounds.problems());
+        if (etcd.isEmpty()) {
+            return checkProxy(seen, problems);
+        }
+        leaving(seen, round.decision()).ifPresent(problems::add);
+        return probe(etcd.get(), seen.self().address()).thenApply(state -> {
+            leads = state instanceof Serving serving && serving.leads();
+            checkEtcd(state, seen).ifPresent(problems::add);
+            return problems;
+        });
+    }
+
+    private CompletionStage<List<String>> checkProxy(Observation seen, List<String> problems) {
+        if (SeenCluster.withQuorum(seen).isEmpty()) {
+            problems.add("no cluster had quorum at " + clock.toWallClock(seen.now()));
+        }
+        return peersFilePresent.get().thenApply(present -> {
+            if (!present) {
+                problems.add("the peers file does not exist");
+            }
+            return problems;
+        });
+    }
+
+    /** An at-risk node that only transfers its leadership is not leaving. */
+    private static Optional<String> leaving(Observation seen, Optional<Decision> made) {
+        Optional<String> lifecycle = seen.lifecycle()
+                .filter(state -> state.standing() == LifecycleState.Standing.LEAVING)
+                .map(state -> "lifecycle state " + state);
+        Optional<String> notice =
+                seen.continuity().notice().filter(Notice::isCertain).map(Notice::detail);
+        Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
+                .map(Decision::reason)
+                .filter(reason -> reason.rule().isLeaving())
+                .map(reason -> reason.why());
+        return lifecycle.or(() -> notice).or(() -> decided).map(why -> "this node is leaving: " + why);
+    }
+
+    private synchronized CompletionStage<PeerState> probe(OwnEtcd own, Address self) {
+        Instant now = clock.instant();
+        if (last == null || (last.state().isDone() && !now.isBefore(last.at().plus(REUSED_FOR)))) {
+            CompletableFuture<PeerState> state = completedFuture(self).thenCompose(own::probe);
+            last = new Probe(
+                    now, state.exceptionally(failure -> new Silent("unexpected error: " + failure.getCause())));
+        }
+        return last.state();
+    }
+
+    /** Quorum comes from this fresh probe; which cluster this node belongs to comes from the last round. */
+    private Optional<String> checkEtcd(PeerState state, Observation seen) {
+        String says = "this node " + state.describe();
+        if (!(state instanceof Serving serving) || !serving.healthy() || serving.learner()) {
+            return Optional.of(says);
+        }
+        Optional<ClusterId> ours = SeenCluster.in(seen).map(it -> it.view().id());
+        if (ours.isEmpty()) {
+            return Optional.of(says + ", but no single cluster was seen at " + clock.toWallClock(seen.now()));
+        }
+        return ours.get().equals(serving.cluster())
+                ? Optional.empty()
+                : Optional.of(says + ", but this node belongs to cluster " + ours.get());
+    }
+}

@@ -1,0 +1,272 @@
+package io.etcdaws.health.server;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.Problem;
+import io.etcdaws.health.page.View;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.DecisionJson;
+import io.etcdaws.membership.report.InterventionAudit;
+import io.etcdaws.membership.report.ObservationJson;
+import io.etcdaws.membership.report.OldNames;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.Json;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.MonotonicClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/** The last observation and decision, and the history. Thread-safe. */
+public final class Status implements RoundListener {
+    /** The length of each history. */
+    static final int MOST = 50;
+
+    /** A round in the history. It does not keep the observation, which is large. */
+    private record Past(Instant startedAt, JsonObject json) {}
+
+    private final MonotonicClock clock;
+    private final String version;
+    private final Role role;
+    private final Instant startedAt;
+    private final Deque<Past> history = new ArrayDeque<>();
+    private final Deque<Audit> changes = new ArrayDeque<>();
+    private final Timeline timeline;
+    private final OpenConditions conditions;
+    private Optional<Round> last = Optional.empty();
+    private Optional<Round> observed = Optional.empty();
+    private Optional<Backups> backups = Optional.empty();
+    private Optional<RecordingHealth> recording = Optional.empty();
+    private OptionalLong quota = OptionalLong.empty();
+    private Function<Address, Optional<Instant>> expiry = address -> Optional.empty();
+    private Optional<String> problem = Optional.empty();
+    private Optional<PageChecks> pageChecks = Optional.empty();
+    private Optional<Shown> shown = Optional.empty();
+
+    /** An answer for the page. */
+    private record Shown(long after, Optional<List<Check>> checks, String json) {}
+
+    public Status(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
+        this.conditions = conditions;
+        this.clock = clock;
+        this.version = version;
+        this.role = role;
+        this.startedAt = clock.instant();
+        this.timeline = new Timeline(clock.toWallClock(startedAt));
+        conditions.listen(this::conditionsChanged);
+    }
+
+    private synchronized void conditionsChanged(List<Condition> begun, List<Condition> ended) {
+        timeline.conditionsChanged(begun, ended, clock.toWallClock(clock.instant()));
+        shown = Optional.empty();
+    }
+
+    @Override
+    public synchronized void ended(Round round) {
+        last = Optional.of(round);
+        if (round.observation().isPresent()) {
+            observed = last;
+        }
+        remember(history, summarize(round));
+        timeline.ended(round, clock.toWallClock(clock.instant()));
+        shown = Optional.empty();
+    }
+
+    @Override
+    public synchronized void onChangeTried(Audit audit) {
+        remember(changes, audit);
+        timeline.onChangeTried(audit);
+    }
+
+    public synchronized void intervened(InterventionAudit audit) {
+        timeline.intervened(audit);
+        shown = Optional.empty();
+    }
+
+    /** Reports an invalid new configuration; empty if it is valid. */
+    public synchronized void problem(Optional<String> found) {
+        problem = found;
+    }
+
+    public synchronized void backups(Backups known) {
+        backups = Optional.of(known);
+        timeline.backups(known, clock.toWallClock(clock.instant()));
+    }
+
+    /** Empty if no changes are recorded. */
+    public synchronized void recording(Optional<RecordingHealth> known) {
+        recording = known;
+
+        shown = Optional.empty();
+    }
+
+    /** How large etcd's databases may become, in bytes. */
+    public synchronized void quota(OptionalLong bytes) {
+        quota = bytes;
+    }
+
+    /** Sets the function that returns when the certificate of the etcd at an address expires. */
+    public synchronized void certificates(Function<Address, Optional<Instant>> known) {
+        expiry = known;
+    }
+
+    public synchronized void checkWith(PageChecks.Starter starter) {
+        pageChecks = Optional.of(new PageChecks(starter));
+    }
+
+    private Optional<List<Check>> checks() {
+        return last.flatMap(Round::observation)
+                .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.instant())));
+    }
+
+    private static <T> void remember(Deque<T> past, T next) {
+        past.addFirst(next);
+        if (past.size() > MOST) {
+            past.removeLast();
+        }
+    }
+
+    /** What the page shows, with the events after the one that has this id. */
+    synchronized View view(long after) {
+        Optional<Observation> seen = observed.flatMap(Round::observation);
+        Optional<List<Check>> checks = checks();
+        List<Problem> problems = problems();
+        ClusterVerdict verdict = problems.isEmpty()
+                ? checks.map(timeline.verdict()::after).orElse(timeline.verdict())
+                : timeline.verdict().after(true, false);
+        return new View(
+                seen.map(NodeView::title).orElse("etcd-aws"),
+                startedAt.toEpochMilli(),
+                seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
+                Headline.of(verdict),
+                timeline.since().toEpochMilli(),
+                observed.flatMap(Round::decision).map(NodeView::detail).orElse("The first round is not finished yet."),
+                NodeView.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
+                seen.map(it -> Cards.of(it, quota, expiry)).orElse(List.of()),
+                recording.map(NodeView::recording).orElse(null),
+                timeline.after(after));
+    }
+
+    /** The worst first. */
+    private List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        conditions.all().forEach(it -> problems.add(new Problem(it.message(), it.fix())));
+        observed.flatMap(Round::decision)
+                .filter(decision -> NodeView.needsHelp(decision, Headline.of(timeline.verdict())))
+                .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.fix())));
+        // After a failed round, this may no longer be true.
+        last.flatMap(Round::observation).map(NodeView::unhealthyVoters).ifPresent(problems::addAll);
+        last.filter(round -> round.failed() && round.decision().isEmpty())
+                .ifPresent(it -> problems.add(new Problem("the last round failed: " + it.result(), "etcd-aws doctor")));
+        problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
+                .ifPresent(text -> problems.add(new Problem(text, "correct it")));
+        notice().filter(it -> it.kind() != Notice.Kind.WARM_POOL)
+                .map(it -> "this instance is terminating: " + it.detail())
+                .ifPresent(text -> problems.add(new Problem(text, "wait for its replacement; it joins by itself")));
+        return problems;
+    }
+
+    private Optional<Notice> notice() {
+        return observed.flatMap(Round::observation)
+                .flatMap(seen -> seen.continuity().notice());
+    }
+
+    /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
+    synchronized String viewJson(long after) {
+        Optional<List<Check>> checks = checks();
+        if (shown.filter(it -> it.after() == after && it.checks().equals(checks))
+                .isEmpty()) {
+            shown = Optional.of(new Shown(after, checks, view(after).toJson() + "\n"));
+        }
+        return shown.orElseThrow().json();
+    }
+
+    public synchronized String toJson() {
+        Instant now = clock.toWallClock(clock.instant());
+        JsonObject json = new JsonObject();
+        json.addProperty("now", now.toString());
+        json.addProperty("startedAt", clock.toWallClock(startedAt).toString());
+        json.addProperty("version", version);
+        json.addProperty("role", Describe.name(role));
+        problem.ifPresent(it -> json.addProperty("configurationProblem", it));
+        last.ifPresent(it -> json.add("round", lastRound(it)));
+        observed.flatMap(Round::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
+        notice().ifPresent(it -> json.add("notice", Json.tree(it)));
+        json.add(
+                "conditions",
+                Json.tree(conditions.all().stream().map(Status::condition).toList()));
+        observed.flatMap(Round::observation)
+                .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
+        backups.ifPresent(it -> json.add("backups", backups(it, now)));
+        recording.ifPresent(it -> json.add("recording", Json.tree(NodeView.recording(it))));
+        json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
+        json.add("changes", Json.tree(changes.stream().map(Audit::asJson).toList()));
+        return Json.text(json);
+    }
+
+    private static JsonObject condition(Condition condition) {
+        JsonObject json = Json.tree(condition).getAsJsonObject();
+        OldNames.addToCondition(json);
+        return json;
+    }
+
+    private static JsonObject backups(Backups backups, Instant now) {
+        JsonObject json = new JsonObject();
+        backups.location().ifPresent(it -> json.addProperty("location", it));
+        backups.newest().ifPresent(it -> {
+            json.addProperty("newest", it.id().toString());
+            json.addProperty("takenAt", it.takenAt().toString());
+            json.addProperty("ageSeconds", Duration.between(it.takenAt(), now).toSeconds());
+        });
+        return json;
+    }
+
+    private JsonObject lastRound(Round round) {
+        JsonObject json = withStart(history.getFirst());
+        Instant nextAt = round.endedAt().plus(round.nextIn());
+        json.addProperty("nextAt", clock.toWallClock(nextAt).toString());
+        return json;
+    }
+
+    private static Past summarize(Round round) {
+        Optional<Reason> reason = round.decision().map(Decision::reason);
+        JsonObject json = new JsonObject();
+        json.addProperty("number", round.number());
+        json.addProperty("startedAt", ""); // see withStart
+        json.addProperty("tookMillis", round.took().toMillis());
+        json.addProperty("rule", reason.map(it -> it.rule().toString()).orElse(""));
+        json.addProperty("decision", round.decision().map(Decision::summary).orElse(""));
+        json.addProperty("why", reason.map(Reason::why).orElse(""));
+        json.addProperty("result", round.result());
+        json.addProperty("failed", round.failed());
+        json.addProperty("converged", round.converged());
+        OldNames.addToRound(json, reason.map(Reason::rule));
+        return new Past(round.startedAt(), json);
+    }
+
+    /** Uses the machine's clock as it is set now. */
+    private JsonObject withStart(Past past) {
+        JsonObject json = past.json().deepCopy();
+        json.addProperty("startedAt", clock.toWallClock(past.startedAt()).toString());
+        return json;
+    }
+}

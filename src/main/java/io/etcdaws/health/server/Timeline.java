@@ -1,0 +1,167 @@
+package io.etcdaws.health.server;
+
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.health.page.Card;
+import io.etcdaws.health.page.Event;
+import io.etcdaws.health.page.Event.Topic;
+import io.etcdaws.health.page.Journal;
+import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.InterventionAudit;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes down what has changed from one round to the next. */
+final class Timeline {
+    private final Journal journal = new Journal();
+    private Map<String, Card> cards = Map.of();
+
+    private Optional<SnapshotPoint> snapshot = Optional.empty();
+    private String decision = "";
+    private ClusterVerdict verdict = new ClusterVerdict(ClusterVerdict.Level.PROBLEM, "Not known yet");
+    private Instant since;
+    private Optional<Instant> unknownSince = Optional.empty();
+
+    /** A timeline that begins when the program starts. */
+    Timeline(Instant start) {
+        since = start;
+    }
+
+    List<Event> after(long id) {
+        return journal.after(id);
+    }
+
+    /** The cluster's health. It is unknown after a failed round. */
+    ClusterVerdict verdict() {
+        return unknownSince.isEmpty() ? verdict : ClusterVerdict.unknown("the last round failed");
+    }
+
+    /** Since when the verdict has been the same. */
+    Instant since() {
+        return unknownSince.orElse(since);
+    }
+
+    /** Compares a round with the one before. All times are by the machine's clock. */
+    void ended(Round round, Instant now) {
+        round.observation().ifPresent(seen -> observed(seen, now));
+        boolean known = round.observation().isPresent() || !round.failed();
+        unknownSince = known ? Optional.empty() : unknownSince.or(() -> Optional.of(now));
+        round.decision().ifPresent(made -> decided(made.summary(), made.reason(), now));
+        if (round.decision().isEmpty() && round.failed()) {
+            followDecision(round.result(), round.result(), "", List.of("this round ended without a decision"), now);
+        }
+    }
+
+    private void observed(Observation seen, Instant now) {
+        List<Card> shown = Cards.of(seen, OptionalLong.empty(), address -> Optional.empty());
+        followCards(shown, now);
+        ClusterVerdict current = ClusterVerdict.of(seen);
+        if (!verdict.equals(current)) {
+            verdict = current;
+            since = now;
+            Topic topic = current.level() == ClusterVerdict.Level.DOWN ? Topic.ALERT : Topic.ETCD;
+            List<String> evidence = shown.stream().map(Timeline::state).toList();
+            journal.add(now, topic, current.text(), "", evidence);
+        }
+    }
+
+    private void followCards(List<Card> seen, Instant now) {
+        Map<String, Card> before = cards;
+        cards = new HashMap<>();
+        seen.forEach(card -> cards.put(card.id(), card));
+        if (before.isEmpty()) {
+            return; // nothing to compare with
+        }
+        seen.forEach(card -> follow(Optional.ofNullable(before.get(card.id())), card, now));
+        before.values().stream()
+                .filter(card -> !cards.containsKey(card.id()))
+                .forEach(card -> journal.add(now, Topic.GROUP, card.name() + " is gone", "before: " + state(card)));
+    }
+
+    private void follow(Optional<Card> earlier, Card card, Instant now) {
+        if (earlier.isEmpty()) {
+            String text = card.zone().isEmpty()
+                    ? " is a member without an instance"
+                    : " has appeared in " + card.zone() + ", " + card.lifecycle();
+            journal.add(now, Topic.GROUP, card.name() + text, "now: " + state(card));
+            return;
+        }
+        Card before = earlier.get();
+        String[] evidence = {"before: " + state(before), "now: " + state(card)};
+        if (!before.lifecycle().equals(card.lifecycle())) {
+            journal.add(now, Topic.GROUP, card.name() + " is " + card.lifecycle(), evidence);
+        }
+        if (!before.role().equals(card.role())) {
+            journal.add(now, Topic.ETCD, card.name() + becomes(card.role(), before.role()), evidence);
+        } else if (!before.health().equals(card.health())) {
+            journal.add(now, Topic.ETCD, card.name() + ": " + card.health(), evidence);
+        }
+    }
+
+    private static String state(Card card) {
+        return Stream.of(card.name(), card.lifecycle(), card.role(), card.health())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String becomes(String role, String before) {
+        return switch (role) {
+            case Cards.LEADER -> " is now the leader";
+            case Cards.NO_MEMBER -> " is no longer a member";
+            default -> before.equals(Cards.LEADER) ? " is no longer the leader" : " is now a " + role;
+        };
+    }
+
+    private void decided(String summary, Reason reason, Instant now) {
+        followDecision(reason.rule() + reason.why(), summary, reason.rule().toString(), evidence(reason), now);
+    }
+
+    private static List<String> evidence(Reason reason) {
+        return Stream.concat(Stream.of(reason.why()), reason.evidence().stream())
+                .toList();
+    }
+
+    /** Unchanged decisions are not repeated, even if a countdown in their text has moved. */
+    private void followDecision(String key, String text, String rule, List<String> evidence, Instant now) {
+        if (!decision.equals(key)) {
+            decision = key;
+            journal.add(now, Topic.DECISION, text, rule, evidence);
+        }
+    }
+
+    void conditionsChanged(List<Condition> begun, List<Condition> ended, Instant now) {
+        begun.forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
+        ended.forEach(
+                it -> journal.add(now, Topic.ALERT, "resolved: " + it.message(), "the last check no longer found it"));
+    }
+
+    void onChangeTried(Audit audit) {
+        String text = audit.change() + ": " + audit.outcome().detail();
+        journal.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
+    }
+
+    void intervened(InterventionAudit audit) {
+        Reason reason = audit.intervention().reason();
+        String text = audit.intervention().text() + ": " + audit.outcome().detail();
+        journal.add(audit.at(), Topic.ETCD, text, reason.rule().toString(), evidence(reason));
+    }
+
+    void backups(Backups known, Instant now) {
+        if (known.newest().isPresent() && !known.newest().equals(snapshot)) {
+            snapshot = known.newest();
+            String location = known.location().orElse("");
+            journal.add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
+        }
+    }
+}

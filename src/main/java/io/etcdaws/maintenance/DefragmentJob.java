@@ -1,0 +1,62 @@
+package io.etcdaws.maintenance;
+
+import io.etcdaws.maintenance.rules.DefragmentationSchedule;
+import io.etcdaws.maintenance.rules.MaintenanceStep;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
+public record DefragmentJob(JobParts parts, OwnDisk disk) implements Job<DefragmentationSchedule> {
+    public static final int ROUNDS_BETWEEN_CHECKS = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);
+
+    private static final Duration DEADLINE = MaintenanceClient.LONGEST_CALL.multipliedBy(2);
+
+    @Override
+    public DefragmentationSchedule initial() {
+        return DefragmentationSchedule.every(retryAfter());
+    }
+
+    @Override
+    public DefragmentationSchedule reloaded(DefragmentationSchedule state, Settings before) {
+        return initial();
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().multipliedBy(ROUNDS_BETWEEN_CHECKS);
+    }
+
+    @Override
+    public DefragmentationSchedule observed(DefragmentationSchedule state, Occasion occasion) {
+        return state.observed(occasion.seen());
+    }
+
+    @Override
+    public Optional<Work<DefragmentationSchedule>> due(DefragmentationSchedule state, Occasion occasion) {
+        return Work.when(
+                occasion.fresh() && state.wantsStep(occasion.seen()), DEADLINE, () -> takeStep(state, occasion.seen()));
+    }
+
+    private UnaryOperator<DefragmentationSchedule> takeStep(DefragmentationSchedule before, Observation seen) {
+        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
+        MaintenanceStep step = defragmenter.takeNext(
+                seen,
+                before.plan(seen, EtcdException.await(defragmenter.quota(seen))),
+                next -> log.info("decided to {} (rule {})", next, Rule.DEFRAGMENT));
+        log.debug("the last step was to {} (rule {})", step, Rule.DEFRAGMENT);
+        return state -> state.started(seen).taken(step, seen);
+    }
+}

@@ -1,0 +1,100 @@
+package io.etcdaws.maintenance;
+
+import io.etcdaws.maintenance.rules.DiskRoom;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobFailure;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpace}. */
+public record DiskJob(JobParts parts, OwnDisk disk) implements Job<DiskJob.State> {
+    public static final String NAME = "disk";
+
+    private static final Logger log = LoggerFactory.getLogger(DiskJob.class);
+
+    public record State(List<Condition> conditions, Optional<Told> told) {}
+
+    /** What the other nodes can read in etcd. */
+    record Told(MemberId member, Optional<Condition> shortage) {}
+
+    @Override
+    public State initial() {
+        return new State(List.of(), Optional.empty());
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().dividedBy(2);
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        Observation seen = occasion.seen();
+        return occasion.fresh()
+                        && seen.ownEtcd() instanceof PeerState.Serving own
+                        && own.healthy()
+                        && !own.learner()
+                        && own.api() == PeerState.Api.V3
+                ? SeenCluster.withQuorum(seen)
+                        .map(view ->
+                                new Work<>(MaintenanceClient.LONGEST_CALL, () -> check(state, seen, view, own.self())))
+                : Optional.empty();
+    }
+
+    private UnaryOperator<State> check(State before, Observation seen, ClusterView view, MemberId member) {
+        DiskSpace space = new DiskSpace(parts.client(), disk);
+        Optional<Condition> leftovers = deleteLeftovers(space, seen);
+        Optional<Condition> shortage =
+                DiskRoom.of(seen, disk.freeBytes(), Set.of()).condition(view);
+        List<Condition> found =
+                Stream.concat(shortage.stream(), leftovers.stream()).toList();
+        Optional<Told> told = Optional.of(new Told(member, shortage));
+        try {
+            if (!told.equals(before.told())) {
+                space.report(parts.own(seen), member, shortage, view);
+            }
+            return state -> new State(found, told);
+        } catch (EtcdException e) {
+            // The rounds report an etcd that refuses writes or does not answer.
+            log.debug("cannot report the free space of this node: {}; trying again in the next round", e.detail());
+            return state -> new State(found, Optional.empty());
+        }
+    }
+
+    /** The service's unit may keep it from writing in etcd's data directory. */
+    private Optional<Condition> deleteLeftovers(DiskSpace space, Observation seen) {
+        try {
+            space.deleteLeftovers(seen, parts.own(seen));
+        } catch (EtcdException e) {
+            log.debug("etcd may be defragmenting: {}", e.detail());
+        } catch (IOException e) {
+            Condition failed = JobFailure.failed(
+                    NAME, "cannot delete what a failed defragmentation has left: " + FileErrors.describe(e));
+            return Optional.of(new Condition(failed.kind(), failed.message(), "on this node, run etcd-aws defrag"));
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state.conditions();
+    }
+}

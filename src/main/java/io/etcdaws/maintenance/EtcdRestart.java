@@ -1,0 +1,116 @@
+package io.etcdaws.maintenance;
+
+import io.etcdaws.maintenance.rules.MaintenanceStep;
+import io.etcdaws.maintenance.rules.RestartStep;
+import io.etcdaws.maintenance.rules.RestartStep.Phase;
+import io.etcdaws.maintenance.rules.RollingRestart;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes the steps of a {@link RollingRestart}. */
+final class EtcdRestart implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final Session session;
+    private final Retry retry;
+    private final List<String> taken = new ArrayList<>();
+    private Optional<MembershipLock> lock = Optional.empty();
+
+    EtcdRestart(Session session, Duration timeout) {
+        this.session = session;
+        this.retry = Retry.within(timeout, PAUSE);
+    }
+
+    /** Returns the steps that changed something. */
+    List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException {
+        Observation seen = first;
+        RestartStep step = RollingRestart.next(Phase.UNLOCKED, seen);
+        while (!(step instanceof RestartStep.Done)) {
+            Phase phase = take(step, seen);
+            try {
+                seen = ClusterAccess.of(session).observe();
+                step = RollingRestart.next(phase, seen);
+            } catch (CommandFailed e) {
+                step = RollingRestart.withoutObservation(phase).orElseThrow(() -> e);
+            }
+        }
+        return taken;
+    }
+
+    private Phase take(RestartStep step, Observation seen) throws CommandFailed, CredentialsException, IOException {
+        if (step instanceof RestartStep.Delay pause) {
+            return pause(pause.reason(), pause.then());
+        }
+        try {
+            return step instanceof RestartStep.Take take ? act(take, seen) : lock(seen.self());
+        } catch (EtcdException e) {
+            return pause(String.valueOf(e.getMessage()), Phase.UNLOCKED);
+        }
+    }
+
+    private Phase lock(Node self) throws CommandFailed, CredentialsException {
+        ClusterAccess cluster = ClusterAccess.of(session);
+        lock = Optional.of(MembershipLock.tryOnce(
+                cluster.client(), cluster.endpoint(self.address()), "a restart of etcd on " + self.id()));
+        Optional<String> other = lock.get().otherHolder();
+        return other.isPresent() ? pause("the members are locked by " + other.get(), Phase.UNLOCKED) : Phase.LOCKED;
+    }
+
+    private Phase act(RestartStep.Take step, Observation seen) throws CommandFailed, CredentialsException, IOException {
+        session.say(step.action().toString()); // This may block, for example if somebody has stopped the terminal.
+        if (lock.orElseThrow().mayExpireSoon()) {
+            return pause("the membership lock may expire before this step starts", Phase.UNLOCKED);
+        }
+        if (step.action() instanceof MaintenanceStep.RestartEtcd) {
+            endEtcd();
+            session.say("waiting until etcd is healthy again");
+        } else {
+            DefragCommand.defragmenter(session).take(step.action(), seen);
+        }
+        taken.add(step.action().toString());
+        return step.then();
+    }
+
+    private Phase pause(String reason, Phase then) throws CommandFailed {
+        if (then == Phase.UNLOCKED) {
+            close();
+        }
+        if (!retry.pause()) {
+            throw new CommandFailed(ExitCode.REFUSED, reason);
+        }
+        return then;
+    }
+
+    /** Its service manager starts it again. */
+    private void endEtcd() throws CommandFailed, IOException {
+        Settings.DataDirectoryPart directory = session.settings().dataDirectory();
+        EtcdData data = directory.data();
+        if (!data.isInUse() || !data.endEtcd()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "cannot stop the etcd that uses " + directory.path()
+                            + ": run this as root or as the user of etcd, in the same PID namespace as etcd");
+        }
+    }
+
+    /** Releases the lock. */
+    @Override
+    public void close() {
+        lock.ifPresent(MembershipLock::close);
+        lock = Optional.empty();
+    }
+}

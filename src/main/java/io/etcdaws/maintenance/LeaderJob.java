@@ -1,0 +1,124 @@
+package io.etcdaws.maintenance;
+
+import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.maintenance.rules.FormerLeaders;
+import io.etcdaws.maintenance.rules.SlowLeader;
+import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.etcd.client.MemberMetrics;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeader} decides. */
+public record LeaderJob(JobParts parts, Interventions interventions) implements Job<LeaderJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(LeaderJob.class);
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+
+    public record State(FormerLeaders former, SlowLeader disk, Instant next) {}
+
+    @Override
+    public State initial() {
+        return new State(FormerLeaders.NONE, SlowLeader.NOT_MEASURED, Instant.MIN);
+    }
+
+    /** Also the shortest time between two readings. Rounds come a little earlier or later than their interval. */
+    @Override
+    public Duration retryAfter() {
+        return parts.round().multipliedBy(4).dividedBy(5);
+    }
+
+    /** The readings stay without a quorum, because a slow disk also makes probes fail now and then. */
+    @Override
+    public State observed(State state, Occasion occasion) {
+        if (!occasion.fresh()) {
+            return state;
+        }
+        Observation seen = occasion.seen();
+        boolean forgets = SeenCluster.withQuorum(seen)
+                .filter(view -> !leadsOthers(seen, view))
+                .isPresent();
+        return new State(state.former().observed(seen), forgets ? SlowLeader.NOT_MEASURED : state.disk(), state.next());
+    }
+
+    private static boolean leadsOthers(Observation seen, ClusterView view) {
+        return Defragmentation.isTurnOf(seen) && view.voters().size() > 1;
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        Observation seen = occasion.seen();
+        if (!occasion.fresh() || !occasion.hasReached(state.next())) {
+            return Optional.empty();
+        }
+        return SeenCluster.withQuorum(seen)
+                .filter(view -> leadsOthers(seen, view))
+                .map(view -> new Work<>(MaintenanceClient.LONGEST_CALL, () -> {
+                    SlowLeader disk = measure(state.disk(), state.former(), seen, view);
+                    return latest -> new State(latest.former(), disk, seen.now().plus(retryAfter()));
+                }));
+    }
+
+    private SlowLeader measure(SlowLeader before, FormerLeaders known, Observation seen, ClusterView view) {
+        Endpoint own = parts.own(seen);
+        SlowLeader after = writes(own)
+                .map(writes -> before.measured(writes, () -> writesOfOthers(seen, view)))
+                .orElse(before);
+        Optional<SlowLeader.Move> move = after.move(seen, view, known).filter(it -> isHealthy(it.to(), seen, view));
+        if (move.isEmpty()) {
+            after.obstacle().ifPresent(why -> log.debug("{} (rule {})", why, Rule.LEAVE_SLOW_DISK));
+            return after;
+        }
+        MemberId to = move.get().to().id();
+        interventions.carryOut(
+                seen,
+                move.get().intervention(),
+                () -> EtcdException.await(parts.client().transferLeadership(own, to)));
+        return SlowLeader.NOT_MEASURED;
+    }
+
+    /** A transfer to a frozen voter stops all writes for about 1 s. */
+    private boolean isHealthy(Member member, Observation seen, ClusterView view) {
+        return endpoint(member, seen, view)
+                .map(at -> EtcdException.await(parts.client().probe(at, PROBE_TIMEOUT)))
+                .filter(state -> state instanceof PeerState.Serving serving && serving.healthy())
+                .isPresent();
+    }
+
+    private Map<MemberId, LogWrites> writesOfOthers(Observation seen, ClusterView view) {
+        Map<MemberId, LogWrites> writes = new HashMap<>();
+        view.voters().stream()
+                .filter(voter -> !view.leads(voter))
+                .forEach(voter ->
+                        endpoint(voter, seen, view).flatMap(this::writes).ifPresent(it -> writes.put(voter.id(), it)));
+        return writes;
+    }
+
+    private Optional<Endpoint> endpoint(Member member, Observation seen, ClusterView view) {
+        return seen.addressOf(member, view.id()).map(parts.endpoints());
+    }
+
+    /** {@code doctor} reports an etcd whose metrics cannot be read. */
+    private Optional<LogWrites> writes(Endpoint of) {
+        return EtcdException.await(Stages.optional(parts.client().metrics(of))).flatMap(MemberMetrics::logWrites);
+    }
+}

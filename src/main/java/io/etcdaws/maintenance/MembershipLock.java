@@ -1,0 +1,68 @@
+package io.etcdaws.maintenance;
+
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.etcd.ElapsedTime;
+import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** An attempt to take the lock on membership changes, for work that blocks. Closing it releases the lock. */
+public final class MembershipLock implements AutoCloseable {
+    private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
+
+    private final MaintenanceClient client;
+    private final Endpoint via;
+    private final Supplier<Duration> age = ElapsedTime.OF_MACHINE.start();
+    private final Optional<LockAttempt> attempt;
+
+    private MembershipLock(MaintenanceClient client, Endpoint via, String holder, boolean neededIfFull) {
+        this.client = client;
+        this.via = via;
+        this.attempt = attempt(holder, neededIfFull);
+    }
+
+    /** Other nodes that want the lock see the holder. */
+    public static MembershipLock tryOnce(MaintenanceClient client, Endpoint via, String holder) {
+        return new MembershipLock(client, via, holder, true);
+    }
+
+    /** Continues without the lock if the database is full, because no node can take it then. */
+    public static MembershipLock unlessFull(MaintenanceClient client, Endpoint via, String holder) {
+        return new MembershipLock(client, via, holder, false);
+    }
+
+    private Optional<LockAttempt> attempt(String holder, boolean neededIfFull) {
+        try {
+            return Optional.of(EtcdException.await(client.lock(via, holder, TIME_TO_LIVE)));
+        } catch (EtcdException e) {
+            if (e.kind() == Kind.NO_SPACE && !neededIfFull) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    public Optional<String> otherHolder() {
+        return attempt.filter(it -> !isHeld()).map(LockAttempt::holder);
+    }
+
+    public boolean isHeld() {
+        return attempt.flatMap(LockAttempt::taken).isPresent();
+    }
+
+    /** Whether less than half of its time is left. */
+    public boolean mayExpireSoon() {
+        return age.get().multipliedBy(2).compareTo(TIME_TO_LIVE) > 0;
+    }
+
+    @Override
+    public void close() {
+        // If this fails, the lock expires by itself.
+        attempt.flatMap(LockAttempt::taken)
+                .ifPresent(lock -> EtcdException.await(client.unlock(via, lock).exceptionally(failure -> null)));
+    }
+}

@@ -1,0 +1,47 @@
+package io.etcdaws.maintenance;
+
+import io.etcdaws.model.PeerState;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
+public record QuotaJob(JobParts parts, OwnDisk disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
+    public record State(OptionalLong quota, Instant next) {}
+
+    @Override
+    public State initial() {
+        return new State(OptionalLong.empty(), Instant.MIN);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().multipliedBy(DefragmentJob.ROUNDS_BETWEEN_CHECKS);
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        boolean due = occasion.seen().ownEtcd() instanceof PeerState.Serving && occasion.hasReached(state.next());
+        return Work.when(due, MaintenanceClient.LONGEST_CALL, () -> read(occasion));
+    }
+
+    private UnaryOperator<State> read(Occasion occasion) {
+        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
+        OptionalLong quota =
+                EtcdException.await(defragmenter.quotaAt(occasion.seen().self().address()));
+        return state -> new State(quota, occasion.now().plus(retryAfter()));
+    }
+
+    @Override
+    public void report(State state) {
+        listener.accept(state.quota());
+    }
+}

@@ -1,0 +1,83 @@
+package io.etcdaws.maintenance.rules;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Decides whether a member's disk has room for a defragmentation, which writes a second copy of its data. etcd does not report its free
+ * space. So a node knows it of its own disk, and each node in periodic mode reports a shortage to the others.
+ *
+ * @param measured the free bytes on this node's disk, by its member; empty if they are unknown
+ * @param reported the members whose node has reported a shortage
+ */
+public record DiskRoom(Map<MemberId, Long> measured, Set<MemberId> reported) {
+    /** For the writes to the log meanwhile. */
+    private static final long SPARE_BYTES = 8_000_000;
+
+    private static final String FIX =
+            "delete member.old-* in etcd's data directory on that node, or enlarge its volume";
+
+    public DiskRoom {
+        measured = Map.copyOf(measured);
+        reported = Set.copyOf(reported);
+    }
+
+    /** The free bytes count only if the directory has the data of this node's member. */
+    public static DiskRoom of(Observation seen, OptionalLong free, Set<MemberId> reported) {
+        return new DiskRoom(
+                seen.dataDirectory()
+                        .identity()
+                        .filter(own -> free.isPresent() && seen.identity().equals(Optional.of(own)))
+                        .map(own -> Map.of(own.member(), free.getAsLong()))
+                        .orElse(Map.of()),
+                reported);
+    }
+
+    /** The step, or a wait if it would lead to a full disk. */
+    public MaintenanceStep allow(MaintenanceStep step, Observation seen) {
+        Optional<Member> next = step instanceof MaintenanceStep.Defragment one
+                ? Optional.of(one.member())
+                : step instanceof MaintenanceStep.TransferLeadership move
+                        ? Optional.of(move.leader())
+                        : Optional.empty();
+        return next.flatMap(member -> SeenCluster.in(seen).flatMap(cluster -> shortage(member, cluster.view())))
+                .<MaintenanceStep>map(why -> new MaintenanceStep.Wait(why + ". To fix: " + FIX))
+                .orElse(step);
+    }
+
+    private Optional<String> shortage(Member member, ClusterView view) {
+        Long free = measured.get(member.id());
+        if (free == null) {
+            return Optional.of("the node of " + member
+                            + " reports that its disk has no room for a second copy of its data")
+                    .filter(why -> reported.contains(member.id()));
+        }
+        // etcd fills the pages of the copy to 90 %.
+        long needed = Defragmentation.inUse(view) * 10 / 9 + SPARE_BYTES;
+        return Optional.of("the disk of " + member + " has " + Describe.megabytes(free)
+                        + " of free space, and a defragmentation needs " + Describe.megabytes(needed))
+                .filter(why -> free < needed);
+    }
+
+    /** Of this node's disk. The text has no numbers, so that logs do not repeat it. */
+    public Optional<Condition> condition(ClusterView view) {
+        return view.members().stream()
+                .filter(member -> measured.containsKey(member.id())
+                        && shortage(member, view).isPresent())
+                .findFirst()
+                .map(own -> new Condition(
+                        Condition.Kind.DISK_NEARLY_FULL,
+                        "the disk of " + own
+                                + " has no room for a second copy of etcd's data, so its database cannot be defragmented",
+                        FIX));
+    }
+}

@@ -1,0 +1,38 @@
+package io.etcdaws.maintenance.rules;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * When a node last saw each member lead. A {@link SlowLeader} never hands over to one that has led in the last hour, so the leadership
+ * cannot move back and forth.
+ */
+public record FormerLeaders(Map<MemberId, Instant> ledAt) {
+    public static final FormerLeaders NONE = new FormerLeaders(Map.of());
+
+    private static final Duration REMEMBERED = Duration.ofHours(1);
+
+    public FormerLeaders {
+        ledAt = Map.copyOf(ledAt);
+    }
+
+    public FormerLeaders observed(Observation seen) {
+        Map<MemberId, Instant> known = new HashMap<>(ledAt);
+        known.keySet().removeIf(member -> !includes(member, seen));
+        SeenCluster.withQuorum(seen).flatMap(ClusterView::leader).ifPresent(leader -> known.put(leader, seen.now()));
+        return new FormerLeaders(known);
+    }
+
+    boolean includes(MemberId member, Observation seen) {
+        return Optional.ofNullable(ledAt.get(member))
+                .filter(at -> !seen.hasPassed(REMEMBERED, at))
+                .isPresent();
+    }
+}

@@ -1,0 +1,97 @@
+package io.etcdaws.maintenance.rules;
+
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.Member;
+
+/**
+ * A step that may take one member out of service for a moment. Only one member is away at a time, and the leader
+ * transfers the leadership first. The text of a step is for people.
+ */
+public sealed interface MaintenanceStep {
+    interface Actions {
+        void transferLeadership(Member leader, Member to);
+
+        void defragment(Member member);
+
+        void endAlarm();
+
+        void restartEtcd();
+    }
+
+    /** A step that changes something. */
+    sealed interface Action extends MaintenanceStep {
+        void take(Actions actions);
+    }
+
+    record Nothing() implements MaintenanceStep {
+        @Override
+        public String toString() {
+            return "do nothing";
+        }
+    }
+
+    /** There is something to do, but not now. */
+    record Wait(String reason) implements MaintenanceStep {
+        /** For an operator whose command cannot go on. */
+        public String explanation() {
+            return "cannot take a member out of service now: " + reason;
+        }
+
+        @Override
+        public String toString() {
+            return "wait, because " + reason;
+        }
+    }
+
+    /** Another voter takes the leadership, so that the leader can be next. */
+    record TransferLeadership(Member leader, Member to) implements Action {
+        @Override
+        public void take(Actions actions) {
+            actions.transferLeadership(leader, to);
+        }
+
+        @Override
+        public String toString() {
+            return "transfer the leadership from " + leader + " to " + to;
+        }
+    }
+
+    /** The member makes its database file smaller, and does not answer meanwhile. */
+    record Defragment(Member member, Database database) implements Action {
+        @Override
+        public void take(Actions actions) {
+            actions.defragment(member);
+        }
+
+        @Override
+        public String toString() {
+            return "defragment the database of " + member + ", in which " + database.free() / 1_000_000 + " of "
+                    + database.size() / 1_000_000 + " MB are free";
+        }
+    }
+
+    /** etcd accepts writes again. */
+    record EndAlarm() implements Action {
+        @Override
+        public void take(Actions actions) {
+            actions.endAlarm();
+        }
+
+        @Override
+        public String toString() {
+            return "disarm the NOSPACE alarm, because the databases have space again";
+        }
+    }
+
+    record RestartEtcd(Member member) implements Action {
+        @Override
+        public void take(Actions actions) {
+            actions.restartEtcd();
+        }
+
+        @Override
+        public String toString() {
+            return "restart the etcd of " + member;
+        }
+    }
+}

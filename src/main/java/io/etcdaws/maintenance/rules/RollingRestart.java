@@ -1,0 +1,78 @@
+package io.etcdaws.maintenance.rules;
+
+import io.etcdaws.maintenance.rules.MaintenanceStep.RestartEtcd;
+import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
+import io.etcdaws.maintenance.rules.RestartStep.Phase;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.Member;
+import java.util.Optional;
+
+/** Decides when etcd on this node is restarted: one node after another, so that the cluster keeps its quorum. */
+public final class RollingRestart {
+    private RollingRestart() {}
+
+    /** The order of a restart. What was decided without the lock is decided again under it, and the leadership moves only once. */
+    public static RestartStep next(Phase phase, Observation seen) {
+        if (phase == Phase.RESTARTED) {
+            return isOver(seen) ? new RestartStep.Done() : untilHealthy();
+        }
+        MaintenanceStep step = next(seen);
+        if (phase == Phase.UNLOCKED) {
+            return step instanceof Wait wait
+                    ? new RestartStep.Delay(wait.explanation(), phase)
+                    : new RestartStep.Lock();
+        }
+        if (step instanceof RestartEtcd restart) {
+            return new RestartStep.Take(restart, Phase.RESTARTED);
+        }
+        return step instanceof TransferLeadership transfer && phase == Phase.LOCKED
+                ? new RestartStep.Take(transfer, Phase.LEADERSHIP_TRANSFERRED)
+                : new RestartStep.Delay("the cluster changed meanwhile", Phase.UNLOCKED);
+    }
+
+    /** The step if AWS does not answer. After the restart, the node keeps the lock and waits; before it, the command fails. */
+    public static Optional<RestartStep> withoutObservation(Phase phase) {
+        return phase == Phase.RESTARTED ? Optional.of(untilHealthy()) : Optional.empty();
+    }
+
+    private static RestartStep untilHealthy() {
+        return new RestartStep.Delay(
+                "etcd on this node is not healthy yet after its restart; see journalctl -u etcd", Phase.RESTARTED);
+    }
+
+    /** Whether etcd on this node is healthy and up to date again. */
+    static boolean isOver(Observation seen) {
+        return SeenCluster.withQuorum(seen)
+                .filter(view -> own(view, seen).filter(view::hasCaughtUp).isPresent())
+                .isPresent();
+    }
+
+    private static Optional<Member> own(ClusterView view, Observation seen) {
+        return seen.identity().flatMap(identity -> view.find(identity.member()));
+    }
+
+    /** The next step of this node. */
+    public static MaintenanceStep next(Observation seen) {
+        Optional<ClusterView> cluster = SeenCluster.withQuorum(seen);
+        if (cluster.isEmpty()) {
+            return new Wait("there is no cluster with quorum");
+        }
+        ClusterView view = cluster.get();
+        Optional<Member> own = own(view, seen);
+        if (own.isEmpty()) {
+            return new Wait("the data on this node belongs to no member of the cluster, or cannot be read");
+        }
+        Optional<String> needed = view.whyAllAreNeeded(seen.group().desiredInstances());
+        if (needed.isPresent()) {
+            return new Wait(needed.get());
+        }
+        Optional<Member> heir =
+                view.voters().stream().filter(voter -> !voter.equals(own.get())).findFirst();
+        return view.leads(own.get()) && heir.isPresent()
+                ? new TransferLeadership(own.get(), heir.get())
+                : new RestartEtcd(own.get());
+    }
+}

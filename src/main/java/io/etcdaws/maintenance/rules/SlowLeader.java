@@ -1,0 +1,93 @@
+package io.etcdaws.maintenance.rules;
+
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Decides on the leader's node when the leadership moves to a member with a healthier disk (rule {@code leave-slow-disk}).
+ *
+ * @param own the last reading of the leader's disk
+ * @param slow the periods in a row in which it was slow, the last ones
+ * @param others the readings of the other disks at the end of each of those periods
+ */
+public record SlowLeader(Optional<LogWrites> own, List<LogWrites> slow, List<Map<MemberId, LogWrites>> others) {
+    public static final SlowLeader NOT_MEASURED = new SlowLeader(Optional.empty(), List.of(), List.of());
+
+    private static final int PERIODS = 3;
+
+    public SlowLeader {
+        slow = List.copyOf(slow);
+        others = List.copyOf(others);
+    }
+
+    /** A member to move the leadership to, and why. */
+    public record Move(Member to, Intervention intervention) {}
+
+    /**
+     * After a new reading. A period lasts until it has enough writes.
+     *
+     * @param readOthers reads the other disks; only called if the leader's is slow
+     */
+    public SlowLeader measured(LogWrites now, Supplier<Map<MemberId, LogWrites>> readOthers) {
+        Optional<LogWrites> period = own.flatMap(now::since);
+        if (period.filter(it -> !it.areEnough()).isPresent()) {
+            return this;
+        }
+        return period.filter(LogWrites::showSlowDisk).isPresent()
+                ? new SlowLeader(Optional.of(now), last(slow, period.get()), last(others, readOthers.get()))
+                : new SlowLeader(Optional.of(now), List.of(), List.of());
+    }
+
+    private static <T> List<T> last(List<T> earlier, T next) {
+        return Stream.concat(earlier.stream().skip(earlier.size() < PERIODS ? 0 : 1), Stream.of(next))
+                .toList();
+    }
+
+    /** Empty if the leader's disk has not been slow for long, or if no other member is fit to lead. */
+    public Optional<Move> move(Observation seen, ClusterView view, FormerLeaders former) {
+        if (slow.size() < PERIODS || seen.pause().isPresent()) {
+            return Optional.empty();
+        }
+        return view.voters().stream()
+                .filter(voter -> !view.leads(voter) && view.isReachable(voter) && view.hasCaughtUp(voter))
+                .filter(voter -> seen.expects(voter) && !former.includes(voter.id(), seen))
+                .flatMap(voter ->
+                        writesOf(voter)
+                                .filter(LogWrites::showHealthyDisk)
+                                .map(writes -> moveTo(voter, writes, view))
+                                .stream())
+                .findFirst();
+    }
+
+    /** For the log, if there is no {@link #move} although the disk is slow. */
+    public Optional<String> obstacle() {
+        return Optional.of("the leader's disk is slow, but no other member is fit to lead")
+                .filter(text -> slow.size() == PERIODS);
+    }
+
+    private Optional<LogWrites> writesOf(Member member) {
+        Optional<LogWrites> first = Optional.ofNullable(others.get(0).get(member.id()));
+        return Optional.ofNullable(others.get(others.size() - 1).get(member.id()))
+                .flatMap(now -> first.flatMap(now::since));
+    }
+
+    private Move moveTo(Member to, LogWrites writes, ClusterView view) {
+        List<String> evidence = Stream.concat(
+                        slow.stream().map(period -> "the leader: " + period), Stream.of(to + ": " + writes))
+                .toList();
+        Reason reason = new Reason(
+                Rule.LEAVE_SLOW_DISK, "the leader's disk is slow, and that of " + to + " is healthy", evidence);
+        return new Move(to, new Intervention("transfer", "transfer the leadership to " + to, view, reason));
+    }
+}

@@ -1,5 +1,0 @@
-/** Health, metrics, status and a status page over HTTP. Read-only. */
-@NullMarked
-package io.etcdaws.management;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.rules.BootstrapId;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.EtcdConfigFile.Source;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.os.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds an {@link EtcdConfigFile}. It only looks while etcd has no data, or data of a cluster that it has formed alone. */
+final class ConfigFileSearch {
+
+    private static final Logger log = LoggerFactory.getLogger(ConfigFileSearch.class);
+    private static final Pattern IN_UNIT = Pattern.compile("(?: --?config-file[= ]|\\bETCD_CONFIG_FILE=)(/[^\\s;\"]+)");
+    private static final Pattern INITIAL_CLUSTER = Pattern.compile("(?m)^[^#\n]*initial-cluster\"?:[ \"']*\\w");
+
+    private final EtcdData data;
+    private final Path peersFile;
+
+    /** Has the line {@code CLUSTER PATH} after a stop, so that other processes know the cause. */
+    private final Path note;
+
+    private Optional<String> lineForNote = Optional.empty();
+    private Optional<Identity> runsWithoutFile = Optional.empty();
+    private boolean unitHasNoFile;
+
+    ConfigFileSearch(EtcdData data, Path peersFile) {
+        this.data = data;
+        this.peersFile = peersFile;
+        this.note = StartLock.beside(peersFile, ".ignored");
+    }
+
+    /** Empty also if this user may not read what would show it. */
+    synchronized Optional<EtcdConfigFile> find(DataDirectory directory, Optional<String> peers) {
+        lineForNote = Optional.empty();
+        Optional<Identity> own = directory.identity();
+        try {
+            if (!directory.holdsData()) {
+                return ofUnit();
+            }
+            return own.filter(BootstrapId::isSoleFounder).isEmpty() || own.equals(runsWithoutFile)
+                    ? Optional.empty()
+                    : ofProcess(own.orElseThrow(), peers);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<EtcdConfigFile> ofProcess(Identity own, Optional<String> peers) throws IOException {
+        boolean first = data.isNewerThanNote()
+                && peers.flatMap(StoredPeersFile::parse)
+                        .filter(InitialCluster::listsOthers)
+                        .isPresent();
+        String prefix = own.cluster() + " ";
+        Optional<List<Path>> given = data.configurationFilesOfEtcd();
+        if (given.isEmpty()) {
+            return new SharedFile(note)
+                    .readText(64 * LimitedFile.KIB)
+                    .lines()
+                    .limit(1)
+                    .filter(line -> line.startsWith(prefix))
+                    .map(line -> new EtcdConfigFile(line.substring(prefix.length()), Source.STOPPED_PROCESS, first))
+                    .findFirst();
+        }
+        Optional<Path> file =
+                given.get().stream().filter(it -> !isPeersFile(it)).findFirst();
+        runsWithoutFile = Optional.of(own).filter(it -> file.isEmpty());
+        lineForNote = file.map(it -> prefix + it + "\n");
+        return file.map(it -> new EtcdConfigFile(it.toString(), Source.PROCESS, first));
+    }
+
+    private Optional<EtcdConfigFile> ofUnit() throws IOException {
+        if (unitHasNoFile) {
+            return Optional.empty();
+        }
+        unitHasNoFile = true; // Also if systemd does not answer.
+        Optional<Path> file = namedIn(describeUnit()).filter(it -> !isPeersFile(it));
+        unitHasNoFile = file.isEmpty()
+                || INITIAL_CLUSTER
+                        .matcher(LimitedFile.readText(file.get(), LimitedFile.MIB))
+                        .find();
+        return file.filter(it -> !unitHasNoFile).map(it -> new EtcdConfigFile(it.toString(), Source.UNIT, false));
+    }
+
+    static Optional<Path> namedIn(String unit) {
+        return IN_UNIT.matcher(unit).results().findFirst().map(it -> Path.of(it.group(1)));
+    }
+
+    /** Before a start, this process has the variables of etcd. */
+    private static String describeUnit() throws IOException {
+        String variable = System.getenv("ETCD_CONFIG_FILE");
+        if (variable != null) {
+            return "ETCD_CONFIG_FILE=" + variable;
+        }
+        ProcessBuilder show =
+                new ProcessBuilder("systemctl", "show", "--property=ExecStart,Environment", "etcd.service");
+        return Files.isDirectory(Path.of("/run/systemd/system"))
+                ? ChildProcess.run(show, Duration.ofSeconds(2), "Check systemd").output()
+                : "";
+    }
+
+    private boolean isPeersFile(Path file) {
+        try {
+            return Files.isSameFile(file, peersFile);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Comes before a stop of etcd, which a full disk must not prevent. */
+    synchronized void remember() {
+        try {
+            if (lineForNote.isPresent()) {
+                new SharedFile(note).replace(lineForNote.get());
+            }
+        } catch (IOException e) {
+            log.warn("cannot note etcd's configuration file beside the peers file: {}", FileErrors.describe(e));
+        }
+    }
+}

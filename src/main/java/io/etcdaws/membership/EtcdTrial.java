@@ -1,0 +1,98 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.rules.Damage;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.StoppedData;
+import io.etcdaws.model.Trial;
+import io.etcdaws.model.Trial.Outcome;
+import io.etcdaws.platform.datadir.DataFiles;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Tries whether the installed etcd starts with a copy of this node's data. */
+public record EtcdTrial(Path program) {
+    private static final Duration TIME_TO_START = Duration.ofMinutes(2);
+
+    /** etcd applies the rest of its log after it has opened its ports. */
+    private static final Duration TIME_TO_APPLY = Duration.ofSeconds(1);
+
+    /** Each of the two scratch etcds reserves two files for its log. */
+    private static final long SPARE_BYTES = 300_000_000;
+
+    public static Optional<EtcdTrial> withInstalledEtcd() {
+        return EtcdTool.findProgram("etcd").map(EtcdTrial::new);
+    }
+
+    /** Throws if the trial cannot be made, or does not end. */
+    public Trial run(DataFiles files, StoppedData data) throws IOException {
+        String version = version();
+        try (ScratchDirectory scratch = ScratchDirectory.in(placeFor(files))) {
+            Path copy = scratch.path().resolve("copy");
+            files.copyAsOtherCluster(data.of().cluster(), copy);
+            Optional<String> error = errorWith(copy, TIME_TO_APPLY);
+            return error.isEmpty()
+                    ? new Trial(Outcome.STARTS, version, "")
+                    : Damage.judge(
+                            data, version, error.get(), errorWith(scratch.path().resolve("empty"), Duration.ZERO));
+        }
+    }
+
+    private String version() throws IOException {
+        String said = ChildProcess.run(
+                        EtcdTool.process(List.of(program.toString(), "--version")),
+                        Duration.ofSeconds(30),
+                        "Check the installation of etcd")
+                .output();
+        Matcher version = Pattern.compile("etcd Version: (\\d\\S+)").matcher(said);
+        if (!version.find()) {
+            throw new IOException(program + " does not tell its version");
+        }
+        return version.group(1);
+    }
+
+    private static Path placeFor(DataFiles files) throws IOException {
+        long needed = files.bytes() + SPARE_BYTES;
+        return Stream.of(ScratchDirectory.ON_DISK, files.directory())
+                .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() >= needed)
+                .findFirst()
+                .orElseThrow(() -> new IOException("neither " + ScratchDirectory.ON_DISK
+                        + " nor etcd's data directory has " + Describe.megabytes(needed) + " free for a copy"));
+    }
+
+    private Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
+        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, data)) {
+            Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
+            while (etcd.runs() && !listens(etcd)) {
+                if (!retry.pause()) {
+                    throw new IOException("a scratch etcd did not start within " + Describe.duration(TIME_TO_START));
+                }
+            }
+            return etcd.errorWithin(afterStart).map(error -> error.replace(data + "/", ""));
+        }
+    }
+
+    private static boolean listens(ScratchProcess etcd) {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                URI.create(etcd.endpoint().clientUrl()).getPort())) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.peersfile.LastStart;
+import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.membership.rules.Damage;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.StoppedData;
+import io.etcdaws.model.Trial;
+import io.etcdaws.model.Trial.Outcome;
+import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DataFiles;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdOutput;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes a closer look at this node's data while etcd is stopped, and at the reason why it is. */
+public final class Examiner {
+    private static final Logger log = LoggerFactory.getLogger(Examiner.class);
+
+    private record Reading(StoppedData data, long stamp) {}
+
+    private final EtcdData data;
+    private final DataFiles files;
+    private final Path peersFile;
+    private final Optional<Path> etcdLog;
+    private Optional<Reading> reading = Optional.empty();
+
+    /** A process that decides about a start never relies on a failed trial of an earlier one. */
+    private boolean decidesStart;
+
+    /** This process's trial of the files as they were last read. */
+    private Optional<Trial> trial = Optional.empty();
+
+    public Examiner(Settings settings) {
+        this(settings.dataDirectory().data(), settings.peersFile().path(), settings.etcdLog());
+    }
+
+    public Examiner(EtcdData data, Path peersFile, Optional<Path> etcdLog) {
+        this.data = data;
+        this.files = data.files();
+        this.peersFile = peersFile;
+        this.etcdLog = etcdLog;
+    }
+
+    synchronized boolean hasShortLog() {
+        return read().filter(it -> it.data.hasShortLog()).isPresent();
+    }
+
+    /** Only a member has data to examine. */
+    public Observation addTo(Observation seen, Policy policy) {
+        return policy.role() == Policy.Role.MEMBER ? seen.with(examine()) : seen;
+    }
+
+    public synchronized Examination examine() {
+        Instant now = Instant.now();
+        Optional<StoppedData> stopped = read().map(Reading::data);
+        Optional<Trial> latest =
+                decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastStart::trial);
+        Optional<String> error =
+                justStarted() && !etcdRuns() ? EtcdError.in(new EtcdOutput(etcdLog).recentLines()) : Optional.empty();
+        return new Examination(
+                stopped.flatMap(it -> Damage.find(it, latest, error)),
+                error,
+                identity()
+                        .map(own -> new RebuildHistory(peersFile).countBefore(own.member(), now))
+                        .orElse(0),
+                files.directory().toFile().getUsableSpace(),
+                stopped.filter(StoppedData::hasShortLog).isPresent(),
+                latest,
+                new StartLock(peersFile).startedSinceBoot(now));
+    }
+
+    /** Makes a trial if etcd has just failed with this data. That may take minutes. */
+    public synchronized void tryData(Optional<EtcdTrial> etcd) {
+        decidesStart = true;
+        Optional<Reading> now = read();
+        Optional<LastStart> failed = now.flatMap(it -> failedStart(it.data));
+        if (failed.isEmpty() || trial.isPresent() || !justStarted()) {
+            return;
+        }
+        // With a wrong setting, etcd fails every few seconds, and does not touch its files.
+        trial = failed.filter(last -> last.stamp() == now.get().stamp)
+                .flatMap(LastStart::trial)
+                .filter(earlier -> earlier.outcome() == Outcome.STARTS)
+                .or(() -> Optional.of(runTrial(etcd, now.get().data)));
+    }
+
+    private Trial runTrial(Optional<EtcdTrial> etcd, StoppedData stopped) {
+        log.info("etcd has not served since its last start; checking whether its data is the cause");
+        try {
+            return etcd.isPresent() ? etcd.get().run(files, stopped) : readAllKeys(stopped);
+        } catch (IOException e) {
+            return Trial.unknown(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Without an etcd to ask, as in a container, only a broken database counts. */
+    private Trial readAllKeys(StoppedData stopped) throws IOException {
+        if (files.database().toFile().length() > 0) {
+            try (DatabaseFile database = new DatabaseFile(files.database())) {
+                database.visit("key", (key, value) -> true);
+            } catch (DamagedSnapshot e) {
+                return Damage.judge(stopped, "", "a page of the database is not valid", Optional.empty());
+            }
+        }
+        return Trial.unknown("etcd is neither on the PATH nor in /usr/local/bin");
+    }
+
+    /** Notes how far the log goes, so that the next start can tell whether this one has failed. */
+    public synchronized void recordStart() {
+        Optional<Reading> now = read();
+        try {
+            if (now.isPresent()) {
+                StoppedData stopped = now.get().data;
+                new LastStart(stopped.of().member().toString(), stopped.logged(), now.get().stamp, trial)
+                        .write(peersFile);
+            }
+        } catch (IOException e) {
+            // etcd must start anyway. A rebuild would need to write here, too.
+        }
+    }
+
+    private Optional<LastStart> failedStart(StoppedData stopped) {
+        return LastStart.read(peersFile).filter(last -> last.isStill(stopped));
+    }
+
+    /** Empty if etcd runs, or the files cannot be read. Forgets the trial if they have changed. */
+    private Optional<Reading> read() {
+        Optional<Reading> now = identity().flatMap(this::readUnlessKnown);
+        if (!now.equals(reading)) {
+            reading = now;
+            trial = Optional.empty();
+        }
+        return now;
+    }
+
+    private Optional<Reading> readUnlessKnown(Identity own) {
+        try {
+            if (data.isInUse()) {
+                return Optional.empty();
+            }
+            long stamp = files.stamp();
+            if (reading.isPresent() && reading.get().stamp == stamp) {
+                return reading;
+            }
+            return Optional.of(new Reading(readFiles(own), stamp));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The database comes first. If etcd starts meanwhile, the log only gets longer. */
+    private StoppedData readFiles(Identity own) throws IOException {
+        long applied = 0;
+        String version = "";
+        try (DatabaseFile database = new DatabaseFile(files.database())) {
+            applied = database.appliedEntry();
+            version = database.clusterVersion();
+        } catch (DamagedSnapshot | NoSuchFileException e) {
+            // etcd judges that.
+        }
+        return new StoppedData(own, files.lastEntry(), applied, version, applied == 0 && files.mayLackMount());
+    }
+
+    private Optional<Identity> identity() {
+        return data.inspect().directory().identity();
+    }
+
+    private boolean justStarted() {
+        return new StartLock(peersFile).startedShortlyBefore(Instant.now());
+    }
+
+    private boolean etcdRuns() {
+        try {
+            return data.isInUse();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

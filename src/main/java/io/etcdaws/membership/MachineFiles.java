@@ -1,0 +1,162 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.peersfile.PeersFile;
+import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.round.LocalFiles;
+import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.credentials.CredentialFiles;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files on this machine. */
+final class MachineFiles implements LocalFiles {
+    private static final Logger log = LoggerFactory.getLogger(MachineFiles.class);
+
+    /** Newer EC2 instances have their id here. */
+    private static final Path HARDWARE = Path.of("/sys/devices/virtual/dmi/id/board_asset_tag");
+
+    private final Settings settings;
+    private final boolean onEc2;
+    private final PeersFile peersFile;
+    private final PeersFileSettings peersFileSettings;
+    private final EtcdData data;
+    private final StartLock lock;
+    private final ConfigFileSearch configFile;
+    private final CredentialFiles credentials;
+    private final Consumer<Credentials> renewed;
+    private volatile Optional<String> warned = Optional.empty();
+    private final Examiner examiner;
+
+    /** The consumer receives the credentials whenever they are read. */
+    MachineFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
+        this.settings = settings;
+        this.examiner = new Examiner(settings);
+        // With another metadata service, as in the sandbox, the hardware does not count.
+        this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");
+        this.peersFile = peersFile;
+        this.peersFileSettings = settings.peersFile();
+        this.data = settings.dataDirectory().data();
+        this.lock = new StartLock(settings.peersFile().path());
+        this.configFile = new ConfigFileSearch(data, settings.peersFile().path());
+        this.credentials = new CredentialFiles(settings.etcd());
+        this.renewed = renewed;
+    }
+
+    @Override
+    public Contents read() throws Unusable {
+        try {
+            Credentials current = credentials.load();
+            renewed.accept(current);
+            Contents files = found(current.expiries().stream()
+                    .min(Comparator.comparing(Credentials.Expiry::notAfter))
+                    .flatMap(first -> Conditions.ofCertificates(first.file(), first.notAfter(), Instant.now())));
+            return settings.policy().role() == Policy.Role.PROXY
+                    ? files
+                    : files.with(configFile.find(files.dataDirectory(), files.peersFile()));
+        } catch (CredentialsException e) {
+            throw new Unusable(e.getMessage() + ". Check etcd.tls, etcd.password-file and etcd.token-file", e);
+        }
+    }
+
+    @Override
+    public Contents inspect() {
+        return found(Optional.empty());
+    }
+
+    private Contents found(Optional<Condition> expiring) {
+        EtcdData.Inspection inspection = data.inspect();
+        if (!inspection.warning().equals(warned)) {
+            inspection.warning().ifPresent(log::warn);
+            warned = inspection.warning();
+        }
+        Optional<String> content = peersFile.content();
+        return new Contents(
+                inspection.directory(),
+                content,
+                content.filter(text -> StoredPeersFile.fits(text, peersFileSettings))
+                        .isPresent(),
+                machine(),
+                lock.startedShortlyBefore(Instant.now()),
+                expiring,
+                Optional.empty());
+    }
+
+    private Optional<InstanceId> machine() {
+        try {
+            return onEc2 ? InstanceId.fromName(Files.readString(HARDWARE).strip()) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean hasShortLog() {
+        return examiner.hasShortLog();
+    }
+
+    @Override
+    public void tryData() {
+        examiner.tryData(EtcdTrial.withInstalledEtcd());
+    }
+
+    @Override
+    public Examination examine() {
+        return examiner.examine();
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) throws IOException {
+        new RebuildHistory(peersFileSettings.path()).add(member, Instant.now());
+    }
+
+    @Override
+    public boolean tryLock() {
+        return lock.tryTake();
+    }
+
+    @Override
+    public void unlock() {
+        lock.release();
+    }
+
+    @Override
+    public void claim(InstanceId instance) {
+        data.claim(instance);
+    }
+
+    @Override
+    public void allowStart() {
+        examiner.recordStart();
+        lock.allowStart(Instant.now());
+    }
+
+    @Override
+    public boolean endEtcd() throws IOException {
+        configFile.remember();
+        return data.endEtcd();
+    }
+
+    @Override
+    public String setAside() throws IOException {
+        return data.setAside(Instant.now()).toString();
+    }
+}

@@ -1,0 +1,129 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.os.Retry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Pauses the group, and waits until all nodes obey. */
+public final class PauseCommand implements Change<PauseRequest> {
+
+    /** What a tag has room for. */
+    private static final int LONGEST_REASON = 150;
+
+    private static final int ROUNDS_TO_CONFIRM = 3;
+
+    private static final Option<Duration> FOR =
+            Option.of("--for", "DURATION", PauseCommand::length, "When the pause ends by itself. Default: 1h.");
+    private static final Option<String> REASON =
+            Option.of("--reason", "TEXT", PauseCommand::reason, "Why, for the other operators.");
+
+    private record Result(String by, String until, String reason, List<String> unconfirmed) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "pause",
+                        "Keep all nodes from removing, rebuilding, defragmenting or restarting members, and from moving the leadership.")
+                .withDetails(
+                        "Backups and your own commands go on, and instances that AWS terminates still leave. A new pause replaces the last one.")
+                .withOptions(
+                        FOR,
+                        REASON,
+                        Options.CONFIG,
+                        Options.TIMEOUT.describedAs(
+                                "How long to wait until all nodes have confirmed the pause. Default: three rounds and 10s."))
+                .withExample("pause --for 2h --reason 'moving the disks'", "Pause the whole group for two hours.");
+    }
+
+    private static Duration length(String text) {
+        Duration length = Options.duration(text);
+        if (length.toSeconds() < 1 || length.compareTo(Pause.LONGEST) > 0) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not between 1 second and " + Pause.LONGEST.toDays() + " days");
+        }
+        return length;
+    }
+
+    private static String reason(String text) {
+        if (text.length() > LONGEST_REASON || text.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("it must be one line of at most " + LONGEST_REASON + " characters");
+        }
+        return text.strip();
+    }
+
+    @Override
+    public PauseRequest plan(Session session) throws CommandFailed {
+        Invocation given = session.invocation();
+        return PauseRequest.of(
+                given.value(FOR).orElse(Duration.ofHours(1)),
+                given.value(REASON).orElse(""),
+                session);
+    }
+
+    @Override
+    public Report describe(PauseRequest plan) {
+        return report(
+                "would pause group " + plan.seen().group().name() + " until "
+                        + plan.pause().until(),
+                plan.pause(),
+                List.of());
+    }
+
+    @Override
+    public Report apply(PauseRequest plan, Session session) throws CommandFailed {
+        Pause pause = plan.pause();
+        // Comes first, so that a missing permission for either tag leaves the group as it is.
+        plan.setTag(Pause.CONFIRMATION_TAG, pause.from().toString(), session);
+        plan.setTag(Pause.TAG, pause.tag(), session);
+        session.say(pause.describe() + "; waiting for the next round of each node");
+        List<String> missing = awaitNodes(plan, session);
+        return missing.isEmpty()
+                ? report("all running nodes have confirmed the pause", pause, missing)
+                : report("", pause, missing)
+                        .failing(
+                                ExitCode.TIMED_OUT,
+                                "the group is paused, but these nodes have not confirmed it: "
+                                        + String.join(", ", missing)
+                                        + ". They run an earlier release of etcd-aws, which ignores a pause, or no periodic mode, or their clock is ahead. Upgrade them, or run there: systemctl stop etcd-aws");
+    }
+
+    /** Returns the running instances that have not confirmed in time. */
+    private static List<String> awaitNodes(PauseRequest plan, Session session) throws CommandFailed {
+        Duration rounds = session.settings()
+                .reconcile()
+                .interval()
+                .multipliedBy(ROUNDS_TO_CONFIRM)
+                .plusSeconds(10);
+        Retry retry = Retry.within(session.invocation().value(Options.TIMEOUT).orElse(rounds), Duration.ofSeconds(2));
+        List<InstanceId> missing = new ArrayList<>(plan.seen().group().mayHoldData().stream()
+                .filter(it -> it.state() == InstanceState.RUNNING)
+                .map(Instance::id)
+                .toList());
+        while (!missing.isEmpty() && retry.pause()) {
+            Group group = ClusterAccess.of(session).observe().group();
+            group.lastPause()
+                    .filter(it -> it.tag().equals(plan.pause().tag()))
+                    .ifPresent(it -> missing.removeIf(it::isConfirmedBy));
+        }
+        return missing.stream().map(InstanceId::value).toList();
+    }
+
+    private static Report report(String text, Pause pause, List<String> unconfirmed) {
+        return Report.of(text, new Result(pause.by(), pause.until().toString(), pause.reason(), unconfirmed));
+    }
+}

@@ -1,0 +1,40 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Session;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** The plan of {@code pause} and {@code resume}. */
+record PauseRequest(Pause pause, Observation seen) {
+
+    static PauseRequest of(Duration length, String reason, Session session) throws CommandFailed {
+        Observation seen = ClusterAccess.of(session).observe();
+        String user = session.environment()
+                .getOrDefault("SUDO_USER", System.getProperty("user.name"))
+                .replaceAll("[^\\w.-]", "_");
+        String by = user.substring(0, Math.min(user.length(), 32)) + "@"
+                + seen.self().id();
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        return new PauseRequest(new Pause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
+    }
+
+    void setTag(String key, String value, Session session) throws CommandFailed {
+        try {
+            ClusterAccess.of(session)
+                    .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));
+        } catch (CommandFailed e) {
+            throw new CommandFailed(
+                    ExitCode.AWS,
+                    "cannot " + (pause.isResume() ? "end the pause" : "pause the group") + ": " + e.getMessage()
+                            + ". The role of the instances needs autoscaling:CreateOrUpdateTags for the tags "
+                            + Pause.TAG + " and " + Pause.CONFIRMATION_TAG
+                            + ": update the stack, or see etcd-aws iam-policy");
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.etcdaws.membership.compare;
+
+import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.Comparison.Reading;
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.membership.rules.comparison.NewVotes;
+import io.etcdaws.membership.rules.comparison.RevisionDrift;
+import io.etcdaws.membership.rules.comparison.RevisionDrift.Sample;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.Threads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Reads the hashes for a {@link Comparison}, from the peer ports, which need no login and no quorum. It asks one member after the other,
+ * so that clients always find one that does not hash. Blocks.
+ */
+public record Comparer(MaintenanceClient client, Function<Address, Endpoint> endpoints) {
+    /** etcd's name for the present revision. */
+    private static final long PRESENT = 0;
+
+    private static final String COMPACTED = "it has compacted its history meanwhile";
+    private static final long SLOWEST_BYTES_PER_SECOND = 20_000_000;
+    private static final int ATTEMPTS = 3;
+    private static final int WAITS_FOR_REVISION = 10;
+    private static final Duration PAUSE = Duration.ofMillis(300);
+
+    /** Compares all voters that serve. */
+    public Comparison all(Observation seen, ClusterView view) {
+        return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(false);
+    }
+
+    /** Compares all members that serve, with the learners. One lost answer must not hide a dispute, so it tries again. */
+    public Comparison beforeVote(Observation seen, ClusterView view) {
+        Reader reader = new Reader(
+                seen,
+                view,
+                view.members().stream()
+                        .filter(it -> view.stateOf(it) instanceof PeerState.Serving)
+                        .toList());
+        Comparison result = reader.compare(false);
+        for (int attempt = 1; attempt < ATTEMPTS && !NewVotes.isDecidedBy(result); attempt++) {
+            Threads.sleep(PAUSE);
+            result = reader.compare(false);
+        }
+        return result;
+    }
+
+    /** Asks no more voters than a majority if they agree. */
+    public Comparison untilMajority(Observation seen, ClusterView view) {
+        return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(true);
+    }
+
+    /** The hash at a revision, with the member's present compaction. Waits a moment for a member that is behind. */
+    public KeysHash hashAt(Endpoint of, long revision) {
+        KeysHash hash;
+        try {
+            hash = awaitHash(of, revision, MaintenanceClient.LONGEST_CALL);
+        } catch (EtcdException e) {
+            if (!isCompacted(e)) {
+                throw e;
+            }
+            return ifStillAt(of, revision).orElseThrow(() -> e);
+        }
+        return hash.revision() == revision ? ifStillAt(of, revision).orElse(hash) : hash;
+    }
+
+    /**
+     * For the revision of a compaction, etcd answers with the hash that it computed before that compaction, or old releases with an error.
+     * Only the question for the present revision makes it read its data.
+     */
+    private Optional<KeysHash> ifStillAt(Endpoint of, long revision) {
+        return Optional.of(ask(of, PRESENT, MaintenanceClient.LONGEST_CALL)).filter(it -> it.revision() == revision);
+    }
+
+    public static boolean isCompacted(EtcdException failure) {
+        return failure.detail().contains("required revision has been compacted");
+    }
+
+    private KeysHash awaitHash(Endpoint of, long revision, Duration limit) {
+        EtcdException.await(client.preload(of, limit));
+        return Retry.after(Collections.nCopies(WAITS_FOR_REVISION, PAUSE))
+                .call(
+                        () -> ask(of, revision, limit),
+                        e -> e instanceof EtcdException refusal
+                                && refusal.detail().contains("required revision is a future revision"));
+    }
+
+    private KeysHash ask(Endpoint of, long revision, Duration limit) {
+        KeysHash hash = EtcdException.await(client.hash(of, revision, limit));
+        if (revision != PRESENT || !hash.isOfRevisionZero()) {
+            return hash;
+        }
+        KeysHash named = EtcdException.await(client.hash(of, hash.revision(), limit));
+        return new KeysHash(hash.revision(), named.compacted(), named.hash());
+    }
+
+    private final class Reader {
+        private final Observation seen;
+        private final ClusterView view;
+        private final List<Member> order;
+
+        /** What the members after the first are asked for. */
+        private long revision = PRESENT;
+
+        Reader(Observation seen, ClusterView view, List<Member> order) {
+            this.seen = seen;
+            this.view = view;
+            this.order = order;
+        }
+
+        Comparison compare(boolean majorityIsEnough) {
+            Comparison hashes = compareHashes(majorityIsEnough);
+            if (!hashes.differing().isEmpty()) {
+                return hashes;
+            }
+            return findDrift()
+                    .map(drift -> drift.addTo(
+                            new Reader(seen, view, drift.others()).compareHashes(false), version(drift.member())))
+                    .filter(Comparison::showsDifference)
+                    .orElse(hashes);
+        }
+
+        private Comparison compareHashes(boolean majorityIsEnough) {
+            Comparison hashes = hashes(majorityIsEnough);
+            for (int attempt = 1; attempt < ATTEMPTS && wasOvertaken(hashes); attempt++) {
+                hashes = hashes(majorityIsEnough);
+            }
+            return hashes.showsDifference() ? confirmed(hashes) : hashes;
+        }
+
+        private static boolean wasOvertaken(Comparison hashes) {
+            return !hashes.isAtOnePoint() || hashes.unread().containsValue(COMPACTED);
+        }
+
+        private Comparison hashes(boolean majorityIsEnough) {
+            List<Reading> readings = new ArrayList<>();
+            Map<Member, String> unread = new HashMap<>();
+            view.voters().stream()
+                    .filter(voter -> !(view.stateOf(voter) instanceof PeerState.Serving))
+                    .forEach(voter ->
+                            unread.put(voter, "it " + view.stateOf(voter).describe()));
+            revision = PRESENT;
+            for (Member member : order) {
+                try {
+                    readings.add(readings.isEmpty() ? firstHash(member) : hash(member));
+                } catch (EtcdException e) {
+                    unread.put(member, isCompacted(e) ? COMPACTED : e.detail());
+                }
+                if (majorityIsEnough && new Comparison(view.voters(), readings, unread).isUnanimous()) {
+                    break;
+                }
+            }
+            return new Comparison(view.voters(), readings, unread);
+        }
+
+        private Reading firstHash(Member member) {
+            KeysHash hash = awaitHash(endpoint(member), PRESENT, limit(member));
+            // See ifStillAt.
+            revision = hash.revision() == hash.compacted() ? PRESENT : hash.revision();
+            return Reading.ofHash(member, version(member), hash.revision(), hash.compacted(), hash.hash());
+        }
+
+        private Reading hash(Member member) {
+            KeysHash hash = awaitHash(endpoint(member), revision, limit(member));
+            long at = revision == PRESENT ? hash.revision() : revision;
+            return Reading.ofHash(member, version(member), at, hash.compacted(), hash.hash());
+        }
+
+        /**
+         * Keeps only the readings that a member gives twice. If all keys are deleted, a hash also depends on how far a compaction has
+         * come.
+         */
+        private Comparison confirmed(Comparison first) {
+            Threads.sleep(PAUSE);
+            Comparison result = first;
+            for (Reading reading : first.readings()) {
+                try {
+                    if (!hash(reading.member()).equals(reading)) {
+                        result = result.without(reading.member(), "its answer changed during the comparison");
+                    }
+                } catch (EtcdException e) {
+                    result = result.without(reading.member(), e.detail());
+                }
+            }
+            return result;
+        }
+
+        private Optional<RevisionDrift> findDrift() {
+            Map<Member, Sample> first = samples(order);
+            if (!RevisionDrift.isPossible(first.values())) {
+                return Optional.empty();
+            }
+            Map<Member, Sample> second = samples(first.keySet());
+            Threads.sleep(PAUSE);
+            Map<Member, Sample> third = samples(second.keySet());
+            Map<Member, Sample> fourth = samples(third.keySet());
+            return RevisionDrift.find(fourth.keySet().stream()
+                    .map(it -> new RevisionDrift.Bounds(it, combine(it, second, first), combine(it, third, fourth)))
+                    .toList());
+        }
+
+        private static Sample combine(Member of, Map<Member, Sample> indexes, Map<Member, Sample> revisions) {
+            return new Sample(
+                    Objects.requireNonNull(indexes.get(of)).index(),
+                    Objects.requireNonNull(revisions.get(of)).revision());
+        }
+
+        private Map<Member, Sample> samples(Collection<Member> members) {
+            Map<Member, Sample> samples = new LinkedHashMap<>();
+            for (Member member : members) {
+                EtcdException.await(Stages.optional(client.status(endpoint(member))))
+                        .filter(it -> it.self().equals(member.id()))
+                        .ifPresent(it -> samples.put(member, new Sample(it.index(), it.revision())));
+            }
+            return samples;
+        }
+
+        /** A disk may have to read the whole file. */
+        private Duration limit(Member member) {
+            return Duration.ofSeconds(10 + view.databaseOf(member).size() / SLOWEST_BYTES_PER_SECOND);
+        }
+
+        private EtcdVersion version(Member member) {
+            return EtcdVersion.parse(((PeerState.Serving) view.stateOf(member)).version());
+        }
+
+        private Endpoint endpoint(Member member) {
+            return endpoints.apply(seen.addressOf(member, view.id()).orElseThrow());
+        }
+    }
+}

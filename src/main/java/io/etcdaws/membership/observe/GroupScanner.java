@@ -1,0 +1,227 @@
+package io.etcdaws.membership.observe;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsSettings;
+import io.etcdaws.platform.aws.GroupSource;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/**
+ * Reads the group and looks up instances, with retries. Equal scans share one call. A light scan needs only one call
+ * if the instances have not changed.
+ */
+public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
+    public sealed interface Command {}
+
+    public sealed interface ScanReply {
+        <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed);
+    }
+
+    public sealed interface LookUpReply {
+        <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed);
+    }
+
+    /** How fresh the answer must be. */
+    public enum Depth {
+        /** Everything. */
+        FULL,
+        /** The answer of Auto Scaling. The addresses and states from EC2 may be older. */
+        LIGHT,
+        /** The group without its instances, asked for only once: for a node that can start without an answer. */
+        BRIEF
+    }
+
+    /** Reads the group. A recent answer may be reused. */
+    public record Scan(Node node, Depth depth, ActorRef<ScanReply> replyTo) implements Command {}
+
+    /**
+     * The group.
+     *
+     * @param at when it was asked for; this machine may have been paused since
+     */
+    public record Scanned(Group group, Instant at) implements ScanReply {
+        @Override
+        public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
+            return scanned.apply(this);
+        }
+    }
+
+    /** The group is missing or wrong, or AWS failed. */
+    public record ScanFailed(AwsFailure failure) implements ScanReply {
+        @Override
+        public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
+            return failed.apply(this);
+        }
+    }
+
+    /** Looks up instances in EC2, also outside the group. */
+    public record LookUp(Node node, Set<InstanceId> ids, Set<Address> addresses, ActorRef<LookUpReply> replyTo)
+            implements Command {
+        public LookUp {
+            ids = Set.copyOf(ids);
+            addresses = Set.copyOf(addresses);
+        }
+    }
+
+    public record LookedUp(GroupSource.Instances found, Instant at) implements LookUpReply {
+        @Override
+        public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
+            return found.apply(this);
+        }
+    }
+
+    public record LookUpFailed(AwsFailure failure) implements LookUpReply {
+        @Override
+        public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
+            return failed.apply(this);
+        }
+    }
+
+    /** A call or a pause has ended. The next step runs on this actor's thread. */
+    private record Then(Runnable action) implements Command {}
+
+    private record Request(Node node, Depth depth) {}
+
+    private record Cached(ScanReply reply, Instant at) {}
+
+    private final GroupSource source;
+    private final InstantSource clock;
+    private final Retrier<Command> retrier;
+    private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
+    private final Map<Node, Cached> last = new HashMap<>();
+    private final Map<Node, Cached> lastFull = new HashMap<>();
+
+    private GroupScanner(GroupSource source, InstantSource clock, Retrier<Command> retrier) {
+        super(retrier.context());
+        this.source = source;
+        this.clock = clock;
+        this.retrier = retrier;
+    }
+
+    public static Behavior<Command> create(
+            GroupSource source, AwsSettings settings, InstantSource clock, RandomGenerator random) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers ->
+                new GroupScanner(source, clock, new Retrier<>(context, timers, Then::new, settings, random))));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Scan.class, this::onScan)
+                .onMessage(LookUp.class, this::onLookUp)
+                .onMessage(Then.class, this::onThen)
+                .build();
+    }
+
+    private Behavior<Command> onThen(Then then) {
+        then.action().run();
+        return this;
+    }
+
+    private Behavior<Command> onLookUp(LookUp lookUp) {
+        retrier.call(
+                () -> source.lookUp(lookUp.node(), lookUp.ids(), lookUp.addresses()),
+                found -> lookUp.replyTo().tell(new LookedUp(found, clock.instant())),
+                failure -> lookUp.replyTo().tell(new LookUpFailed(failure)));
+        return this;
+    }
+
+    private Behavior<Command> onScan(Scan scan) {
+        Cached cached = (scan.depth() == Depth.LIGHT ? last : lastFull).get(scan.node());
+        if (cached != null && isRecent(cached)) {
+            scan.replyTo().tell(cached.reply());
+        } else {
+            // A full scan that is under way answers every request.
+            Request full = new Request(scan.node(), Depth.FULL);
+            enqueue(waiting.containsKey(full) ? full : new Request(scan.node(), scan.depth()), scan.replyTo());
+        }
+        return this;
+    }
+
+    /** The age is negative if the clock was changed. */
+    private boolean isRecent(Cached cached) {
+        Duration age = Duration.between(cached.at(), clock.instant());
+        return !age.isNegative() && age.compareTo(retrier.settings().scanMaxAge()) < 0;
+    }
+
+    private void enqueue(Request request, ActorRef<ScanReply> replyTo) {
+        List<ActorRef<ScanReply>> askers = waiting.computeIfAbsent(request, it -> new ArrayList<>());
+        askers.add(replyTo);
+        if (askers.size() > 1) {
+            return;
+        }
+        if (request.depth() == Depth.BRIEF) {
+            retrier.callOnce(() -> read(request), scan -> onAnswer(request, scan), why -> onFailure(request, why));
+        } else {
+            retrier.call(() -> read(request), scan -> onAnswer(request, scan), why -> onFailure(request, why));
+        }
+    }
+
+    /** Empty if a full scan is needed. A light scan builds on the last full one, however old. */
+    private CompletionStage<Optional<Scanned>> read(Request request) {
+        Instant askedAt = clock.instant();
+        Node node = request.node();
+        Cached full = lastFull.get(node);
+        CompletionStage<Optional<Group>> call = switch (request.depth()) {
+            case BRIEF -> source.glance(node).thenApply(Optional::of);
+            case FULL -> source.scan(node).thenApply(Optional::of);
+            case LIGHT ->
+                full != null && full.reply() instanceof Scanned known
+                        ? source.rescan(node, known.group())
+                        : completedFuture(Optional.empty());
+        };
+        return call.thenApply(found -> found.map(group -> new Scanned(group, askedAt)));
+    }
+
+    private void onAnswer(Request request, Optional<Scanned> scanned) {
+        if (scanned.isPresent()) {
+            cache(request, scanned.get());
+            dequeue(request).forEach(replyTo -> replyTo.tell(scanned.get()));
+        } else {
+            dequeue(request).forEach(replyTo -> enqueue(new Request(request.node(), Depth.FULL), replyTo));
+        }
+    }
+
+    private void onFailure(Request request, AwsFailure failure) {
+        if (failure.kind().isAboutGroup()) {
+            cache(request, new ScanFailed(failure));
+        }
+        dequeue(request).forEach(replyTo -> replyTo.tell(new ScanFailed(failure)));
+    }
+
+    private List<ActorRef<ScanReply>> dequeue(Request request) {
+        return Objects.requireNonNull(waiting.remove(request));
+    }
+
+    private void cache(Request request, ScanReply reply) {
+        Cached cached = new Cached(reply, clock.instant());
+        if (request.depth() != Depth.BRIEF) {
+            last.put(request.node(), cached);
+        }
+        if (request.depth() == Depth.FULL) {
+            lastFull.put(request.node(), cached);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.etcdaws.membership.observe;
+
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.etcd.EtcdClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Probes one peer, and remembers its last state. Every probe gets one result: a peer whose probe hangs or fails is
+ * silent, and never counts as absent.
+ */
+public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
+    private static final Logger log = LoggerFactory.getLogger(PeerProber.class);
+
+    public sealed interface Command {}
+
+    /** How much the peer is asked. */
+    public enum Depth {
+        FULL,
+        /** Only whether its status has changed, if it served in the last probe. */
+        STATUS
+    }
+
+    /**
+     * Asks the peer. Replaces a probe that is still running.
+     *
+     * @param id differs from that of every earlier probe
+     */
+    public record Probe(long id, Depth depth, ActorRef<Result> replyTo) implements Command {}
+
+    /** The state of the peer in the probe with this id. */
+    public record Result(long id, Endpoint peer, PeerState state) {}
+
+    private record Answered(Probe probe, PeerState state) implements Command {}
+
+    private record Failed(Probe probe, Throwable failure) implements Command {}
+
+    private record DeadlinePassed(Probe probe) implements Command {}
+
+    private final TimerScheduler<Command> timers;
+    private final EtcdClient etcd;
+    private final Endpoint peer;
+    private final Duration timeout;
+    private Optional<Probe> running = Optional.empty();
+    private Optional<PeerState> last = Optional.empty();
+
+    private PeerProber(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            EtcdClient etcd,
+            Endpoint peer,
+            Duration timeout) {
+        super(context);
+        this.timers = timers;
+        this.etcd = etcd;
+        this.peer = peer;
+        this.timeout = timeout;
+    }
+
+    public static Behavior<Command> create(EtcdClient etcd, Endpoint peer, Duration timeout) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new PeerProber(context, timers, etcd, peer, timeout)));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Probe.class, this::onProbe)
+                .onMessage(Answered.class, answered -> end(answered.probe(), answered.state()))
+                .onMessage(Failed.class, this::onFailed)
+                .onMessage(DeadlinePassed.class, this::onDeadlinePassed)
+                .build();
+    }
+
+    private Behavior<Command> onProbe(Probe probe) {
+        running = Optional.of(probe);
+        // Turns an exception into a failed stage.
+        CompletionStage<PeerState> asked =
+                CompletableFuture.completedStage(probe.depth()).thenCompose(this::ask);
+        getContext()
+                .pipeToSelf(
+                        asked,
+                        (state, failure) -> failure == null ? new Answered(probe, state) : new Failed(probe, failure));
+        // Starts after the client's own timeout, which gives a better answer.
+        timers.startSingleTimer(DeadlinePassed.class, new DeadlinePassed(probe), timeout);
+        return this;
+    }
+
+    private CompletionStage<PeerState> ask(Depth depth) {
+        return depth == Depth.STATUS && last.orElse(null) instanceof Serving before
+                ? etcd.recheck(peer, before, timeout)
+                : etcd.probe(peer, timeout);
+    }
+
+    /** A bug, because the client reports each error as a state. */
+    private Behavior<Command> onFailed(Failed failed) {
+        log.error("unexpected error while probing {}", peer, failed.failure());
+        return end(failed.probe(), new Silent("unexpected error: " + failed.failure()));
+    }
+
+    private Behavior<Command> onDeadlinePassed(DeadlinePassed deadline) {
+        return end(deadline.probe(), new Silent("no answer within " + timeout.toMillis() + " ms"));
+    }
+
+    /** Drops a late answer: it is neither reported nor remembered. */
+    private Behavior<Command> end(Probe probe, PeerState state) {
+        if (running.equals(Optional.of(probe))) {
+            running = Optional.empty();
+            timers.cancel(DeadlinePassed.class);
+            last = Optional.of(state);
+            probe.replyTo().tell(new Result(probe.id(), peer, state));
+        }
+        return this;
+    }
+}

@@ -1,0 +1,5 @@
+/** The main job: keeps etcd's members in line with the group. {@code Assembly} creates the actors of a round. */
+@NullMarked
+package io.etcdaws.membership;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.FileTooLargeException;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SharedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A peers file on disk, replaced atomically. A {@linkplain Links trusted link} stays, and its target is replaced. A missing directory is
+ * created if its parent exists.
+ */
+public record FilesystemPeersFile(Path path) implements PeersFile {
+    private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwxr-xr-x");
+    private static final int MOST_LINKS = 40;
+    private static final int LARGEST_BYTES = LimitedFile.MIB;
+
+    public static FilesystemPeersFile at(Path path) {
+        return new FilesystemPeersFile(path.toAbsolutePath());
+    }
+
+    @Override
+    public Optional<String> content() {
+        try {
+            return Optional.of(new SharedFile(targetOf(path)).readText(LARGEST_BYTES))
+                    .filter(text -> !text.isEmpty());
+        } catch (FileTooLargeException e) {
+            LoggerFactory.getLogger(FilesystemPeersFile.class).warn("cannot read the peers file {}", e.getMessage());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean write(String content) throws IOException {
+        Path target = prepare();
+        if (holds(target, content)) {
+            return false;
+        }
+        new SharedFile(target).replace(content);
+        syncDirectory(directoryOf(target));
+        return true;
+    }
+
+    @Override
+    public void checkWritable() throws IOException {
+        Files.delete(AtomicFile.createTemporary(prepare()));
+    }
+
+    private Path prepare() throws IOException {
+        Path target = Links.resolve(targetOf(path));
+        requireReplaceable(target);
+        createIfMissing(directoryOf(target));
+        return target;
+    }
+
+    /** The target of the path, which may not exist yet. */
+    static Path targetOf(Path path) throws IOException {
+        Path target = path;
+        for (int links = 0; Files.isSymbolicLink(target); links++) {
+            if (links == MOST_LINKS) {
+                throw new WriteProblem("it is a circular symbolic link. Remove the link");
+            }
+            target = Links.follow(target);
+        }
+        return target;
+    }
+
+    private static Path directoryOf(Path file) throws IOException {
+        Path directory = file.getParent();
+        if (directory == null) {
+            throw new WriteProblem("it is a directory. Set peers-file.path to a file");
+        }
+        return directory;
+    }
+
+    private static void requireReplaceable(Path target) throws IOException {
+        if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new WriteProblem("it is a directory. Remove it (docker -v creates one if the file is missing), or"
+                    + " set peers-file.path to a file in it");
+        }
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(target)) {
+            throw new WriteProblem("it is not a regular file. Remove it, or set peers-file.path to another file");
+        }
+        // The path probably names another file, which must not be lost.
+        if (target.toFile().length() > LARGEST_BYTES) {
+            throw new WriteProblem("it is larger than the limit of " + LimitedFile.describe(LARGEST_BYTES)
+                    + ". Remove it, or set peers-file.path to another file");
+        }
+    }
+
+    private static void createIfMissing(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            return;
+        }
+        Path parent = directoryOf(directory);
+        if (!Files.isDirectory(parent)) {
+            throw new WriteProblem("the directory " + parent + " does not exist. Create " + directory
+                    + ", mount it into the container, or set peers-file.path to another file");
+        }
+        Files.createDirectory(directory);
+        // Set separately because of the umask.
+        Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .setPermissions(DIRECTORY_MODE);
+        syncDirectory(parent);
+    }
+
+    private static boolean holds(Path target, String content) {
+        try {
+            return new SharedFile(target).readText(LARGEST_BYTES).equals(content);
+        } catch (IOException e) {
+            // The file is replaced. A write reports any problem.
+            return false;
+        }
+    }
+
+    /** Makes the change survive a power failure. */
+    private static void syncDirectory(Path directory) throws IOException {
+        try {
+            AtomicFile.sync(directory);
+        } catch (IOException e) {
+            // Some file systems do not support this, or the directory is not readable.
+            if (!WriteProblem.isUnsupportedSync(e)) {
+                throw new WriteProblem("the file was written but may not survive a power failure, because the"
+                        + " directory "
+                        + directory + " cannot be synced (" + e.getMessage() + "). Check the disk");
+            }
+        }
+    }
+}

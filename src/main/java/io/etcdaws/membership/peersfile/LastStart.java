@@ -1,0 +1,52 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.model.StoppedData;
+import io.etcdaws.model.Trial;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SharedFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The data with which etcd was last allowed to start, in a file beside the peers file. docs/formats.md has the format.
+ *
+ * @param logged the last entry of its log
+ * @param stamp changes whenever one of its files does
+ * @param trial the one before that start, if there was one
+ */
+public record LastStart(String member, long logged, long stamp, Optional<Trial> trial) {
+    private static final String ENDING = ".start";
+
+    /** Empty if the file is missing or cannot be read. */
+    public static Optional<LastStart> read(Path peersFile) {
+        try {
+            List<String> lines = new SharedFile(StartLock.beside(peersFile, ENDING))
+                    .readText(64 * LimitedFile.KIB)
+                    .lines()
+                    .toList();
+            String[] data = lines.get(0).split(" ", -1);
+            Optional<Trial> trial = lines.stream()
+                    .skip(1)
+                    .findFirst()
+                    .map(line -> line.split(" ", 3))
+                    .map(words -> new Trial(Trial.Outcome.valueOf(words[0]), words[1], words[2]));
+            return Optional.of(new LastStart(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial));
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            return Optional.empty();
+        }
+    }
+
+    public void write(Path peersFile) throws IOException {
+        String text = member + " " + logged + " " + stamp + "\n"
+                + trial.map(it -> it.outcome() + " " + it.version() + " " + it.detail() + "\n")
+                        .orElse("");
+        new SharedFile(StartLock.beside(peersFile, ENDING)).replace(text);
+    }
+
+    /** Whether etcd has logged nothing since. Each etcd that gets to serve logs an entry about itself. */
+    public boolean isStill(StoppedData data) {
+        return member.equals(data.of().member().toString()) && logged == data.logged();
+    }
+}

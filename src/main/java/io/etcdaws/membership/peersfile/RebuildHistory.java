@@ -1,0 +1,61 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SharedFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The members of this node that were rebuilt: one line with {@code MEMBER TIME} for each. The file is beside the peers file, because the
+ * data directory is the one that fails.
+ */
+public final class RebuildHistory {
+    private final Path path;
+
+    public RebuildHistory(Path peersFile) {
+        this.path = StartLock.beside(peersFile, ".rebuilds");
+    }
+
+    /** How many members were rebuilt recently. An attempt to rebuild the present one does not count. */
+    public int countBefore(MemberId present, Instant now) {
+        return recentExcept(present, now).size();
+    }
+
+    /** Also forgets the rebuilds that no longer count. */
+    public void add(MemberId member, Instant now) throws IOException {
+        List<String> lines = new ArrayList<>(recentExcept(member, now));
+        lines.add(member + " " + now.truncatedTo(ChronoUnit.SECONDS));
+        new SharedFile(path).replace(String.join("\n", lines) + "\n");
+    }
+
+    private List<String> recentExcept(MemberId member, Instant now) {
+        try {
+            return new SharedFile(path)
+                    .readText(64 * LimitedFile.KIB)
+                    .lines()
+                    .filter(line -> !line.startsWith(member + " ") && isRecent(line, now))
+                    .toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private static boolean isRecent(String line, Instant now) {
+        String[] words = line.split(" ", 3);
+        try {
+            return words.length > 1
+                    && Duration.between(Instant.parse(words[1]), now).abs().compareTo(Examination.REBUILDS_COUNT_FOR)
+                            < 0;
+        } catch (DateTimeParseException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.platform.files.Links;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock file beside the peers file, so that only one etcd-aws process decides how etcd starts. Its time of change is
+ * the last start of etcd.
+ */
+public final class StartLock {
+    /** If etcd exits sooner, the peers may know the reason. */
+    private static final Duration EARLY = Duration.ofMinutes(1);
+
+    private final Path path;
+    private @Nullable FileChannel held;
+
+    /** If the peers file is a symbolic link, the lock is beside its target. */
+    public StartLock(Path peersFile) {
+        this.path = beside(peersFile, ".lock");
+    }
+
+    public static Path beside(Path peersFile, String ending) {
+        Path target = targetOf(peersFile.toAbsolutePath());
+        return target.resolveSibling(target.getFileName() + ending);
+    }
+
+    private static Path targetOf(Path peersFile) {
+        try {
+            return FilesystemPeersFile.targetOf(peersFile);
+        } catch (IOException e) {
+            return peersFile; // cannot be written either, and that is reported then
+        }
+    }
+
+    /**
+     * Takes the lock if no other process has it. Without permission to create the file there is no lock. Then the peers file cannot be written either, which is
+     * reported later.
+     */
+    public synchronized boolean tryTake() {
+        if (held != null) {
+            return true;
+        }
+        try {
+            FileChannel channel = open();
+            if (isLocked(channel)) {
+                channel.close();
+                return false;
+            }
+            held = channel;
+            return true;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private FileChannel open() throws IOException {
+        Path real = Links.resolve(path);
+        try {
+            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            // The user of etcd needs it, too, even if root was first. That user may have put a link here.
+            Files.getFileAttributeView(real, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(Files.getOwner(path.resolveSibling(".")));
+            allowStart(Instant.EPOCH);
+            return channel;
+        } catch (FileAlreadyExistsException e) {
+            // A pipe would block if it were opened only for writing.
+            return FileChannel.open(real, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        }
+    }
+
+    private static boolean isLocked(FileChannel channel) throws IOException {
+        try {
+            FileLock lock = channel.tryLock();
+            return lock == null;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        }
+    }
+
+    public synchronized void release() {
+        FileChannel channel = held;
+        held = null;
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            // The lock is released when the process exits.
+        }
+    }
+
+    public void allowStart(Instant now) {
+        try {
+            Path real = Links.resolve(path);
+            if (Files.notExists(real)) {
+                Files.createFile(real);
+            }
+            if (Files.isRegularFile(real)) {
+                Files.getFileAttributeView(real, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                        .setTimes(FileTime.from(now), null, null);
+            }
+        } catch (IOException e) {
+            // The next start then asks no peer first.
+        }
+    }
+
+    /** Whether etcd was started shortly before, since the last boot. */
+    public boolean startedShortlyBefore(Instant now) {
+        try {
+            Duration since = Duration.between(Files.getLastModifiedTime(path).toInstant(), now);
+            return since.abs().compareTo(EARLY) < 0 && since.compareTo(upFor()) < 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    public boolean startedSinceBoot(Instant now) {
+        try {
+            return Files.getLastModifiedTime(path).toInstant().isAfter(now.minus(upFor()));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Duration upFor() throws IOException {
+        Path uptime = Path.of("/proc/uptime");
+        return Files.exists(uptime)
+                ? Duration.ofSeconds(Long.parseLong(Files.readString(uptime).split("\\.", 2)[0]))
+                : EARLY;
+    }
+}

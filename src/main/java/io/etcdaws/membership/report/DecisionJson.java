@@ -1,0 +1,120 @@
+package io.etcdaws.membership.report;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.Converged;
+import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.platform.Json;
+import java.util.stream.Stream;
+
+/** A decision as JSON, for programs that read plans and the status. */
+public final class DecisionJson implements Decision.Visitor<DecisionJson> {
+    private final JsonObject json = new JsonObject();
+
+    private DecisionJson(Decision decision) {
+        json.addProperty("kind", Json.kind(decision));
+        json.addProperty("summary", decision.summary());
+        json.addProperty("rule", decision.reason().rule().toString());
+        json.addProperty("why", decision.reason().why());
+        json.add("evidence", Json.tree(decision.reason().evidence()));
+    }
+
+    public static JsonObject of(Decision decision) {
+        JsonObject json = decision.accept(new DecisionJson(decision)).json;
+        OldNames.addToDecision(json, decision);
+        return json;
+    }
+
+    @Override
+    public DecisionJson on(WritePeersFile write) {
+        return with(write.content());
+    }
+
+    @Override
+    public DecisionJson on(KeepPeersFile keep) {
+        return this;
+    }
+
+    @Override
+    public DecisionJson on(SetAside aside) {
+        return this;
+    }
+
+    @Override
+    public DecisionJson on(StopEtcd stop) {
+        return this;
+    }
+
+    @Override
+    public DecisionJson on(ChangeMembership change) {
+        return with("change", change.change());
+    }
+
+    @Override
+    public DecisionJson on(Converged converged) {
+        return with(converged.content());
+    }
+
+    @Override
+    public DecisionJson on(TransferLeadership move) {
+        // Scripts rely on this name.
+        return with("kind", "move-leadership").with("to", move.to());
+    }
+
+    @Override
+    public DecisionJson on(WriteTag tag) {
+        return with("tag", tag.tag());
+    }
+
+    @Override
+    public DecisionJson on(CompleteLifecycle complete) {
+        return with("transition", Describe.name(complete.transition()));
+    }
+
+    @Override
+    public DecisionJson on(HoldLifecycle hold) {
+        return with("transition", Describe.name(hold.transition()))
+                .with("waitingFor", hold.waitingFor())
+                .with("fix", hold.fix());
+    }
+
+    @Override
+    public DecisionJson on(WaitForOtherNode left) {
+        return with("change", left.change()).with("node", left.to());
+    }
+
+    @Override
+    public DecisionJson on(Wait wait) {
+        return with("waitingFor", wait.waitingFor()).with("fix", wait.fix());
+    }
+
+    @Override
+    public DecisionJson on(Refuse refuse) {
+        return with("fix", refuse.fix());
+    }
+
+    private DecisionJson with(String key, Object value) {
+        json.addProperty(key, value.toString());
+        return this;
+    }
+
+    private DecisionJson with(InitialCluster content) {
+        json.addProperty("initialClusterState", Describe.name(content.state()));
+        Stream<String> entries = content.entries().stream().map(String::valueOf);
+        json.add("initialCluster", Json.tree(entries.toList()));
+        return this;
+    }
+}

@@ -1,0 +1,108 @@
+package io.etcdaws.membership.report;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** An observation as JSON, for programs that read plans and the status. */
+public final class ObservationJson {
+    private ObservationJson() {}
+
+    public static JsonObject of(Observation observation, Instant at) {
+        JsonObject json = new JsonObject();
+        json.addProperty("at", at.toString());
+        json.addProperty("instance", observation.self().id().value());
+        json.addProperty("address", observation.self().address().host());
+        json.add("group", group(observation));
+        json.add("dataDirectory", dataDirectory(observation.dataDirectory()));
+        json.addProperty("peersFilePresent", observation.peersFilePresent());
+        JsonArray peers = new JsonArray();
+        observation.peers().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(peer -> peers.add(peer(peer.getKey(), peer.getValue())));
+        json.add("peers", peers);
+        OldNames.addToObservation(json);
+        return json;
+    }
+
+    private static JsonObject dataDirectory(DataDirectory directory) {
+        JsonObject json = new JsonObject();
+        json.addProperty("content", directory.content().name().toLowerCase(Locale.ROOT));
+        directory.identity().ifPresent(identity -> {
+            json.addProperty("member", identity.member().toString());
+            json.addProperty("cluster", identity.cluster().toString());
+        });
+        directory.writtenOn().ifPresent(instance -> json.addProperty("writtenOn", instance.value()));
+        return json;
+    }
+
+    private static JsonObject group(Observation observation) {
+        Group group = observation.group();
+        JsonObject json = new JsonObject();
+        json.addProperty("name", group.name());
+        json.addProperty("desiredCapacity", group.desiredCapacity());
+        json.addProperty("desiredInstances", group.desiredInstances());
+        group.clusterTag().ifPresent(tag -> json.addProperty("clusterTag", tag.toString()));
+        observation.pause().ifPresent(pause -> json.add("pause", pause(pause)));
+        json.addProperty("unchangedForMillis", observation.groupStableFor().toMillis());
+        JsonArray instances = new JsonArray();
+        group.instances().forEach(instance -> instances.add(instance(instance)));
+        json.add("instances", instances);
+        return json;
+    }
+
+    private static JsonObject pause(Pause pause) {
+        JsonObject json = new JsonObject();
+        json.addProperty("by", pause.by());
+        json.addProperty("until", pause.until().toString());
+        json.addProperty("reason", pause.reason());
+        return json;
+    }
+
+    private static JsonObject instance(Instance instance) {
+        JsonObject json = new JsonObject();
+        json.addProperty("id", instance.id().value());
+        instance.address().ifPresent(address -> json.addProperty("address", address.host()));
+        instance.lifecycle().ifPresent(state -> json.addProperty("lifecycleState", state.apiName()));
+        json.addProperty("state", Describe.name(instance.state()));
+        json.addProperty("zone", instance.zone());
+        json.addProperty("expected", instance.expected());
+        return json;
+    }
+
+    private static JsonObject peer(Address address, PeerState state) {
+        JsonObject json = new JsonObject();
+        json.addProperty("address", address.host());
+        json.addProperty("state", state.getClass().getSimpleName());
+        json.addProperty("detail", state.describe());
+        state.reportedCluster().ifPresent(cluster -> addCluster(json, cluster, state.reportedMembers()));
+        if (state instanceof PeerState.Forming forming) {
+            addCluster(json, forming.cluster(), forming.members());
+        }
+        if (state instanceof Serving serving) {
+            json.addProperty("version", serving.version());
+            json.addProperty("clusterVersion", serving.clusterVersion());
+            json.addProperty("healthy", serving.healthy());
+        }
+        return json;
+    }
+
+    private static void addCluster(JsonObject json, ClusterId cluster, List<Member> members) {
+        json.addProperty("cluster", cluster.toString());
+        json.add("members", MembersJson.of(members));
+    }
+}

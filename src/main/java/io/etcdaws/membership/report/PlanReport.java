@@ -1,0 +1,67 @@
+package io.etcdaws.membership.report;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.etcd.options.PeersFileContent;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** The output of {@code plan}. */
+public record PlanReport(Decision decision, Observation observation, PeersFileSettings peersFile) {
+    public Report report() {
+        return Report.of(text(), json());
+    }
+
+    private String text() {
+        StringJoiner text = new StringJoiner("\n", "", "\n");
+        text.add("decision: " + decision.summary());
+        text.add("rule:     " + decision.reason().rule());
+        text.add("reason:   " + decision.reason().why());
+        addBlock(text, "evidence:", decision.reason().evidence());
+        if (decision instanceof WritePeersFile write) {
+            try {
+                List<String> content =
+                        PeersFileContent.of(write.content(), peersFile).lines().toList();
+                addBlock(text, "the peers file " + peersFile.path() + " would contain:", content);
+            } catch (InexpressibleException e) {
+                text.add("cannot write the peers file " + peersFile.path() + ": " + e.getMessage());
+            }
+        }
+        addBlock(text, "observed at " + observation.now() + ":", Describe.observation(observation));
+        text.add("nothing was changed");
+        return text.toString();
+    }
+
+    private static void addBlock(StringJoiner text, String title, List<String> lines) {
+        if (!lines.isEmpty()) {
+            text.add(title);
+            lines.forEach(line -> text.add("  " + line));
+        }
+    }
+
+    private JsonObject json() {
+        JsonObject decided = DecisionJson.of(decision);
+        addPeersFile(decided);
+        JsonObject report = new JsonObject();
+        report.add("decision", decided);
+        report.add("observation", ObservationJson.of(observation, observation.now()));
+        return report;
+    }
+
+    private void addPeersFile(JsonObject decided) {
+        if (decision instanceof WritePeersFile write) {
+            decided.addProperty("peersFile", peersFile.path().toString());
+            try {
+                decided.addProperty("content", PeersFileContent.of(write.content(), peersFile));
+            } catch (InexpressibleException e) {
+                decided.addProperty("contentProblem", e.getMessage());
+            }
+        }
+    }
+}

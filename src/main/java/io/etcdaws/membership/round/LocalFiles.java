@@ -1,0 +1,129 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.MemberId;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The files on this machine. All calls block, and all but {@link #tryData} only briefly. */
+public interface LocalFiles {
+    /**
+     * The state of the local files.
+     *
+     * @param peersFile the content of the peers file, if there is one
+     * @param fitsSettings whether the present settings would give the same content, see {@link StoredPeersFile#fits}
+     * @param machine the instance id that the hardware reports, if it does
+     * @param etcdEndedEarly whether etcd exited soon after its last start
+     * @param expiring says if a certificate expires soon
+     * @param configFile only {@link #read} looks for it
+     */
+    record Contents(
+            DataDirectory dataDirectory,
+            Optional<String> peersFile,
+            boolean fitsSettings,
+            Optional<InstanceId> machine,
+            boolean etcdEndedEarly,
+            Optional<Condition> expiring,
+            Optional<EtcdConfigFile> configFile) {
+        Contents with(Examination found) {
+            return new Contents(
+                    dataDirectory.with(found), peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile);
+        }
+
+        public Contents with(Optional<EtcdConfigFile> found) {
+            return new Contents(dataDirectory, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, found);
+        }
+
+        /** Whether the peers file belongs to this node. A copied disk has another node's file. */
+        PeersFileState peersFileOf(Node node) {
+            if (!names(node.id())) {
+                return PeersFileState.MISSING;
+            }
+            boolean moved = !contains("//" + Pattern.quote(node.address().inUrl()) + ":");
+            return !moved && fitsSettings ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
+        }
+
+        /** The same without an address. A file that cannot be read back then stays, because no other can be made. */
+        PeersFileState peersFileOf(InstanceId instance) {
+            if (!names(instance)) {
+                return PeersFileState.MISSING;
+            }
+            return fitsSettings || storedCluster().isEmpty() ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
+        }
+
+        /** The cluster that the peers file describes. */
+        Optional<InitialCluster> storedCluster() {
+            return peersFile.flatMap(StoredPeersFile::parse);
+        }
+
+        private boolean names(InstanceId instance) {
+            // The option is name=, NAME=" or "name": ", depending on the format.
+            return contains("name\\W{1,4}" + instance.value() + "\\b");
+        }
+
+        private boolean contains(String pattern) {
+            return peersFile
+                    .filter(text -> Pattern.compile(pattern, Pattern.CASE_INSENSITIVE)
+                            .matcher(text)
+                            .find())
+                    .isPresent();
+        }
+    }
+
+    Contents inspect();
+
+    /**
+     * Also loads the current certificates and password for the etcd client.
+     *
+     * @throws Unusable if one of these files cannot be used
+     */
+    Contents read() throws Unusable;
+
+    /** Whether etcd's log ends before its database. It would start nevertheless, so this is a reason to examine the data. */
+    boolean hasShortLog();
+
+    /** If etcd has just failed with the data, starts a scratch etcd with a copy. {@link #examine} has the result. */
+    void tryData();
+
+    /** Reads the data if no etcd uses it, and looks for the reason why etcd has exited. */
+    Examination examine();
+
+    /** Counts a rebuild of this member for the limit. */
+    void recordRebuild(MemberId member) throws IOException;
+
+    /** Takes the lock on the start of etcd; false if another etcd-aws process has it. */
+    boolean tryLock();
+
+    void unlock();
+
+    /** Notes beside etcd's data which instance uses it. */
+    void claim(InstanceId instance);
+
+    void allowStart();
+
+    /**
+     * Stops the etcd that runs with the data.
+     *
+     * @return whether none runs any more; if not, this machine does not show its process
+     */
+    boolean endEtcd() throws IOException;
+
+    /** Renames etcd's data, and returns its new path. */
+    String setAside() throws IOException;
+
+    /** A configured file cannot be used. The message names it and the reason. */
+    final class Unusable extends Exception {
+        public Unusable(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+}

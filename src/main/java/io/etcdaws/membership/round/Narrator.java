@@ -1,0 +1,142 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.Progress;
+import io.etcdaws.membership.rules.decision.Decision.Until;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Logs what each round saw and decided. Unchanged lines are not repeated, except a decision or a problem from time to time. */
+final class Narrator {
+    private static final Logger log = LoggerFactory.getLogger(Narrator.class);
+
+    /** In one-shot mode somebody is waiting. */
+    private static final Duration SOON = Duration.ofSeconds(10);
+
+    /** Periodic mode runs for years. */
+    private static final Duration RARELY = Duration.ofMinutes(10);
+
+    private final Duration reminder;
+
+    private Set<String> seenBefore = Set.of();
+
+    private final LastLogged decision = new LastLogged();
+    private final LastLogged obstacle = new LastLogged();
+
+    Narrator(Mode mode) {
+        this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
+    }
+
+    void logObservation(Observation observation) {
+        if (!log.isInfoEnabled()) {
+            return;
+        }
+        List<String> seen = Describe.observation(withoutErrors(observation));
+        List<String> lines = seenBefore.containsAll(seen) ? List.of() : Describe.observation(observation);
+        for (int i = 0; i < lines.size(); i++) {
+            if (!seenBefore.contains(seen.get(i))) {
+                log.info(lines.get(i));
+            }
+        }
+        seenBefore = Set.copyOf(seen);
+    }
+
+    /** The errors of a peer that is down differ from round to round, which is no news. */
+    private static Observation withoutErrors(Observation observation) {
+        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        peers.replaceAll((address, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
+        return observation.with(peers);
+    }
+
+    /**
+     * Logs a decision, if it is new or was not logged for a while.
+     *
+     * @param left the time until the run times out; empty in periodic mode
+     */
+    void logDecision(Decision decided, Instant now, Optional<Duration> left) {
+        Reason reason = decided.reason();
+        if (decided instanceof Wait wait) {
+            // The text may contain a countdown, which makes no new wait.
+            if (decision.isDue("wait: " + reason.rule() + reason.why(), now)) {
+                Level level = wait.until() == Until.SAFE ? Level.WARN : Level.INFO;
+                log.atLevel(level)
+                        .log(
+                                "waiting {}for {}: {} (rule {}){}",
+                                left.map(time -> "up to " + Describe.duration(time) + " ")
+                                        .orElse(""),
+                                wait.waitingFor(),
+                                reason.why(),
+                                reason.rule(),
+                                wait.fix().isEmpty() ? "" : ". To fix: " + wait.fix());
+            }
+        } else if (decided.progress() == Progress.NOTHING_TO_DO) {
+            if (decision.isNew(decided.summary())) {
+                log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
+            }
+        } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary(), now)) {
+            // A refusal fails the round, which is logged with its reason.
+            String fix = decided.fix().isEmpty() ? "" : ". If this lasts: " + decided.fix();
+            log.info("decided to {}: {} (rule {}){}", decided.summary(), reason.why(), reason.rule(), fix);
+            if (decided instanceof ChangeMembership) {
+                reason.evidence().forEach(line -> log.info("evidence: {}", line));
+            }
+        }
+    }
+
+    /** Logs why a round did nothing, if that is new or was not logged for a while. */
+    void logObstacle(String why, Instant now) {
+        if (obstacle.isDue(why, now)) {
+            log.info("{}", why);
+        }
+    }
+
+    /** Logs why a round failed, if that is new or was not logged for a while. */
+    void logFailure(String why, Duration pause, Instant now) {
+        if (obstacle.isDue(why, now)) {
+            log.error("{}; retrying in {}", why, Describe.duration(pause));
+        }
+    }
+
+    void logCommandResult(ChangeCommand.Result result) {
+        log.atLevel(result.succeeded() ? Level.INFO : Level.ERROR).log("peers-file.on-change {}", result.description());
+    }
+
+    /** What was logged last. */
+    private final class LastLogged {
+        private String what = "";
+        private Instant at = Instant.MIN;
+
+        /** For messages that are logged once. */
+        boolean isNew(String next) {
+            boolean isNew = !next.equals(what);
+            what = next;
+            return isNew;
+        }
+
+        boolean isDue(String next, Instant now) {
+            boolean due = !next.equals(what) || Duration.between(at, now).compareTo(reminder) >= 0;
+            if (due) {
+                what = next;
+                at = now;
+            }
+            return due;
+        }
+    }
+}

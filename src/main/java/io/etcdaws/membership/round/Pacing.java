@@ -1,0 +1,112 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.platform.config.ReconcileSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.UnaryOperator;
+
+/**
+ * The pauses between rounds.
+ *
+ * <p>They are short while etcd waits for its peers file, and grow to the regular interval afterwards. After failures
+ * they grow up to four intervals.
+ */
+final class Pacing {
+    private static final Duration FIRST_AFTER_FAILURE = Duration.ofSeconds(2);
+
+    private static final int INTERVALS_AFTER_FAILURES = 4;
+
+    private final ReconcileSettings settings;
+    private final UnaryOperator<Duration> jitter;
+    private final Instant impatientUntil;
+    private final Pauses waiting;
+    private final Pauses settling;
+    private final Pauses refusals;
+    private final Pauses failures;
+
+    /** The jitter varies the interval, so that not all nodes call AWS at once. */
+    Pacing(ReconcileSettings settings, UnaryOperator<Duration> jitter, Instant now) {
+        this.settings = settings;
+        this.jitter = jitter;
+        this.impatientUntil = now.plus(settings.timeout());
+        this.waiting = new Pauses(settings.pollDelay(), settings.pollDelayMax());
+        this.settling = new Pauses(shorter(settings.pollDelayMax(), settings.interval()), settings.interval());
+        this.refusals = new Pauses(settings.refusalDelay(), settings.refusalDelayMax());
+        Duration longest = settings.interval().multipliedBy(INTERVALS_AFTER_FAILURES);
+        this.failures = new Pauses(shorter(FIRST_AFTER_FAILURE, longest), longest);
+    }
+
+    static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    void madeProgress() {
+        waiting.startAgain();
+        refusals.startAgain();
+        failures.startAgain();
+    }
+
+    /** After a round with nothing left to do soon. */
+    Duration regular() {
+        failures.startAgain();
+        return jitter.apply(settings.interval());
+    }
+
+    /** After a round that put the peers file in place: etcd may be starting. */
+    Duration settling() {
+        failures.startAgain();
+        return jitter.apply(settling.next());
+    }
+
+    /** After a round that waits. */
+    Duration whileWaiting(boolean settled, Instant now) {
+        boolean patient =
+                settings.mode() == ReconcileSettings.Mode.PERIODIC && (settled || now.isAfter(impatientUntil));
+        if (patient) {
+            return settled ? settling() : regular();
+        }
+        failures.startAgain();
+        return waiting.next();
+    }
+
+    /** After another node was faster, or a change has an unknown result. */
+    Duration afterConflict(boolean settled) {
+        return settled ? refusals.next() : waiting.next();
+    }
+
+    /** After a call to the group. A node without a peers file continues soon, because etcd waits for it. */
+    Duration afterGroupAction(boolean settled) {
+        return settled ? regular() : waiting.next();
+    }
+
+    Duration afterRefusal() {
+        return refusals.next();
+    }
+
+    Duration afterFailure() {
+        return jitter.apply(failures.next());
+    }
+
+    /** Pauses that grow up to a limit. */
+    private static final class Pauses {
+        private final Duration first;
+        private final Duration longest;
+        private Duration next;
+
+        Pauses(Duration first, Duration longest) {
+            this.first = first;
+            this.longest = longest;
+            this.next = first;
+        }
+
+        Duration next() {
+            Duration now = next;
+            next = shorter(now.multipliedBy(3).dividedBy(2), longest);
+            return now;
+        }
+
+        void startAgain() {
+            next = first;
+        }
+    }
+}

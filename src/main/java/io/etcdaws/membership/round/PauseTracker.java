@@ -1,0 +1,101 @@
+package io.etcdaws.membership.round;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.aws.AwsFailure;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Knows whether the group's {@link Pause} is in effect. Periodic mode also confirms it, and audits its beginning and its end. */
+final class PauseTracker {
+
+    private static final Logger log = LoggerFactory.getLogger(PauseTracker.class);
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
+
+    private final Run run;
+    private Optional<String> tag = Optional.empty();
+    private Instant firstSeenAt = Instant.MIN;
+    private Optional<Pause> audited = Optional.empty();
+
+    PauseTracker(Run run) {
+        this.run = run;
+    }
+
+    void read(Group group) {
+        if (!group.lastPause().map(Pause::tag).equals(tag)) {
+            tag = group.lastPause().map(Pause::tag);
+            firstSeenAt = run.now();
+        }
+        run.situation().pause =
+                group.lastPause().filter(it -> it.holds(wallClock(), Duration.between(firstSeenAt, run.now())));
+    }
+
+    void observed(Observation seen) {
+        if (!run.isPeriodic() || run.policy().role() == Policy.Role.PROXY) {
+            return;
+        }
+        if (!seen.pause().map(Pause::tag).equals(audited.map(Pause::tag))) {
+            audited = seen.pause();
+            audit(seen);
+        }
+        seen.pause().filter(it -> !it.isConfirmedBy(seen.self().id())).ifPresent(it -> confirm(it, seen));
+    }
+
+    /** No round waits for the answer. */
+    private void confirm(Pause pause, Observation seen) {
+        run.services()
+                .group()
+                .setTag(
+                        seen.self(),
+                        seen.group().name(),
+                        Pause.CONFIRMATION_TAG,
+                        pause.confirmationWith(seen.self().id()))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        log.warn(
+                                "this node obeys the pause, but cannot confirm that: {}",
+                                AwsFailure.unwrap(failure).getMessage());
+                    }
+                });
+    }
+
+    private void audit(Observation seen) {
+        String kind = seen.pause().isPresent() ? "pause" : "resume";
+        String why = seen.pause()
+                .map(Pause::describe)
+                .or(() -> seen.group().lastPause().filter(Pause::isResume).map(it -> it.by() + " has ended the pause"))
+                .orElse("the pause is over");
+        JsonObject change = new JsonObject();
+        change.addProperty("kind", kind);
+        change.addProperty("text", kind + " the automatic changes");
+        List<Member> members =
+                SeenCluster.in(seen).map(it -> it.view().members()).orElse(List.of());
+        AUDIT.info(
+                "audit {}",
+                Audit.asJson(
+                                wallClock(),
+                                seen.self(),
+                                change,
+                                members,
+                                new Reason(Rule.PAUSE, why, List.of()),
+                                new ChangeOutcome.Changed(members, "it is in effect on this node"))
+                        .toString());
+    }
+
+    private Instant wallClock() {
+        return run.services().clock().toWallClock(run.now());
+    }
+}

@@ -1,0 +1,436 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Condition.Kind;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.Shell;
+import io.etcdaws.model.Trial;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Finds what needs an operator's attention. The same situation always gives the same texts, so that logs do not repeat them. */
+public final class Conditions {
+    /** The directory of the certificates that etcd-aws renews itself. */
+    public static final String OWN_CERTIFICATES = "/etc/etcd-aws/pki";
+
+    private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
+
+    private final Observation observation;
+    private final Group group;
+    private final List<Condition> conditions = new ArrayList<>();
+
+    private Conditions(Observation observation) {
+        this.observation = observation;
+        this.group = observation.group();
+    }
+
+    /** All conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
+    public static List<Condition> of(Observation observation, Policy policy) {
+        Conditions conditions = new Conditions(observation);
+        conditions.checkSeveralClusters();
+        if (policy.role() == Role.MEMBER) {
+            conditions.checkAsMember();
+            SecondCluster.condition(observation, policy).ifPresent(conditions.conditions::add);
+            Rebuilding.condition(observation, policy).ifPresent(conditions.conditions::add);
+        }
+        return conditions.conditions.stream()
+                .sorted(Comparator.comparing(Condition::kind).thenComparing(Condition::message))
+                .toList();
+    }
+
+    /** What the members report about the whole cluster, for a machine that is none of them. */
+    public static List<Condition> fromOutside(Observation observation) {
+        Conditions conditions = new Conditions(observation);
+        conditions.checkSeveralClusters();
+        conditions.checkAsMember();
+        return conditions.conditions;
+    }
+
+    /** Warns if a file's first certificate expires within three weeks. Nodes renew theirs months before. */
+    public static Optional<Condition> ofCertificates(String file, Instant expiry, Instant now) {
+        String when = expiry.isBefore(now)
+                ? " expired on " + expiry + "; connections that need it fail"
+                : " expires on " + expiry + "; then nodes and clients cannot connect";
+        String fix = file.startsWith(OWN_CERTIFICATES + "/")
+                ? "etcd-aws certificates renew, as root on this node. If the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md"
+                : "replace that file, which etcd-aws does not renew";
+        return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix))
+                .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
+    }
+
+    private void checkAsMember() {
+        observation.pause().ifPresent(pause -> add(Kind.PAUSED, pause.describe(), Pause.TO_END));
+        checkFewZones();
+        checkVoidBootstrap();
+        checkTagRefused();
+        checkTagReadable();
+        checkEtcdHangs();
+        checkEtcdExits();
+        if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
+            // All members then count as not healthy.
+            reportCorruption();
+            return;
+        }
+        FoundClusters found = observation.clusters();
+        found.withQuorum().ifPresent(view -> {
+            view.members().forEach(member -> checkForeignMember(member, view));
+            checkVersionSkew(view);
+            checkNoSpace(view);
+            checkEvenVoters(view);
+            checkZoneHoldsQuorum(view);
+            checkTag(view);
+        });
+        found.withoutQuorum().ifPresent(this::checkNoQuorum);
+        found.withoutQuorum().ifPresent(this::checkMovedVoters);
+    }
+
+    private void checkEtcdHangs() {
+        if (observation.ownEtcdHangs()) {
+            add(
+                    Kind.ETCD_HANGS,
+                    "etcd on this node is running but does not answer",
+                    "if it does not recover within a minute, restart it: systemctl restart etcd");
+        }
+    }
+
+    private void checkEtcdExits() {
+        DataDirectory data = observation.dataDirectory();
+        Optional<String> error = data.examination().etcdError();
+        Optional<String> doubt = data.examination()
+                .trial()
+                .filter(trial -> trial.outcome() == Trial.Outcome.UNKNOWN)
+                .map(Trial::detail);
+        if (error.isEmpty() && doubt.isEmpty()) {
+            return;
+        }
+        // A removed member exits, too, and its node then joins again.
+        boolean removed = observation
+                .clusters()
+                .withQuorum()
+                .flatMap(view ->
+                        data.identity().filter(own -> view.find(own.member()).isEmpty()))
+                .isPresent();
+        boolean damaged = data.flaw()
+                .filter(flaw -> flaw.kind() != Examination.Flaw.Kind.SHORT_LOG)
+                .isPresent();
+        if (removed || damaged || observation.ownEtcd() instanceof Serving) {
+            return;
+        }
+        String finding = data.holdsData() && data.identity().isEmpty()
+                ? "Its write-ahead log names no member"
+                : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
+        add(
+                Kind.ETCD_EXITS,
+                "etcd on this node exits"
+                        + error.map(it -> " with the error \"" + it + "\"").orElse("")
+                        + (data.content() == DataDirectory.Content.EMPTY
+                                ? ""
+                                : ". " + finding + ", so its data is not touched"),
+                "correct the cause; see journalctl -u etcd. If it is the data, see \"A member has bad data\" in docs/runbooks.md");
+    }
+
+    private void reportCorruption() {
+        add(
+                Kind.CORRUPT,
+                "etcd refuses writes, because it has found that the data of a member differs from that of the others",
+                "nothing at first; periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see"
+                        + " \"The data of a member differs\" in docs/runbooks.md");
+    }
+
+    private void checkNoQuorum(ClusterView view) {
+        List<Member> missing = view.voters().stream()
+                .filter(voter -> Removal.isUnresponsive(voter, view))
+                .toList();
+        List<Member> gone = missing.stream().filter(this::isGone).toList();
+        int voters = view.voters().size();
+        Optional<ClusterTag.PendingRestore> restore = observation.tag().flatMap(ClusterTag::restore);
+        if (restore.filter(it -> group.mayReturn(it.on())).isPresent()) {
+            add(
+                    Kind.NO_QUORUM,
+                    "cluster " + view.id() + " has no quorum, and a restore is under way on "
+                            + restore.get().on(),
+                    "let the restore finish. If it was interrupted, run the same command again there");
+        } else if (voters == 0) {
+            add(
+                    Kind.NO_QUORUM,
+                    "cluster " + view.id() + " has no quorum, and no member that answers knows the others",
+                    "start etcd on the other nodes that have its data");
+        } else if (voters - gone.size() < ClusterView.quorumOf(voters)) {
+            add(
+                    Kind.NO_QUORUM,
+                    "cluster " + view.id() + " has lost its quorum for good: " + gone.size() + " of its " + voters
+                            + " voters were on instances that are gone (" + names(gone) + ")",
+                    "restore a snapshot on " + whereToRestore(view, gone)
+                            + ": etcd-aws snapshot restore latest. The others then join it. See \"Quorum lost\" in docs/runbooks.md");
+        } else {
+            add(
+                    Kind.NO_QUORUM,
+                    "cluster " + view.id() + " has no quorum: etcd runs on " + (voters - missing.size()) + " of its "
+                            + voters + " voters",
+                    missing.isEmpty()
+                            ? "check that the members can reach each other on their peer port"
+                            : "bring back " + names(missing)
+                                    + ": start etcd there (systemctl start etcd), or repair the network."
+                                    + " Terminate an instance only if it cannot come back, because its data is lost with it");
+        }
+    }
+
+    /** A node that has data may have later changes than the newest snapshot. */
+    private static String whereToRestore(ClusterView view, List<Member> gone) {
+        List<Member> left =
+                view.voters().stream().filter(voter -> !gone.contains(voter)).toList();
+        return left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
+    }
+
+    private boolean isGone(Member member) {
+        return observation
+                .sightingOf(member)
+                .filter(sighting -> sighting.state().terminal()
+                        || (sighting.state() == InstanceState.NOT_FOUND && !sighting.inGroup()))
+                .isPresent();
+    }
+
+    private static String names(List<Member> members) {
+        return members.stream().map(Member::toString).collect(Collectors.joining(", "));
+    }
+
+    private static String ids(Set<ClusterId> clusters) {
+        return clusters.stream().map(ClusterId::toString).sorted().collect(Collectors.joining(", "));
+    }
+
+    private void checkSeveralClusters() {
+        Set<ClusterId> clusters = group.clusters(observation.peers(), observation.self());
+        if (clusters.size() > 1) {
+            add(
+                    Kind.SEVERAL_CLUSTERS,
+                    "group " + group.name() + " has members of more than one cluster: " + ids(clusters),
+                    FoundClusters.FIX_FOR_SEVERAL);
+        }
+    }
+
+    /**
+     * Reports an etcd that waits for a first quorum that can no longer come: the others formed another cluster, or too
+     * few are left.
+     */
+    private void checkVoidBootstrap() {
+        if (!(observation.ownEtcd() instanceof PeerState.Forming own)) {
+            return;
+        }
+        Set<ClusterId> others = new HashSet<>(ClusterFinder.clustersOfTheGroup(observation));
+        observation.peers(PeerState.Forming.class).forEach(peer -> others.add(peer.cluster()));
+        others.remove(own.cluster());
+        if (others.isEmpty() && Forming.canForm(own.members(), observation)) {
+            return;
+        }
+        add(
+                Kind.VOID_BOOTSTRAP,
+                "etcd on this node waits for cluster " + own.cluster() + ", which can no longer form: "
+                        + (others.isEmpty()
+                                ? "too few of its initial members are still in the group"
+                                : "the other nodes are in cluster " + ids(others)),
+                Forming.WAY_OUT_OF_FORMING);
+    }
+
+    private void checkMovedVoters(ClusterView view) {
+        List<String> moved = view.voters().stream()
+                .flatMap(voter -> movedTo(voter).stream().map(address -> voter + " is now at " + address))
+                .toList();
+        if (!moved.isEmpty()) {
+            add(
+                    Kind.MOVED_WITHOUT_QUORUM,
+                    "cluster " + view.id()
+                            + " has no quorum, because members have new addresses: "
+                            + String.join("; ", moved),
+                    "give the instances their old private addresses, or restore a snapshot on one node");
+        }
+    }
+
+    private Optional<Address> movedTo(Member voter) {
+        return InstanceId.fromName(voter.name())
+                .flatMap(group::find)
+                .filter(instance -> voter.peerUrls().stream().noneMatch(url -> instance.isAt(url.host())))
+                .flatMap(Instance::address);
+    }
+
+    private void checkForeignMember(Member member, ClusterView view) {
+        Optional<Sighting> sighting = observation.sightingOf(member);
+        if (sighting.filter(known -> Removal.isForeign(member, known)).isPresent()) {
+            add(
+                    Kind.FOREIGN_MEMBER,
+                    member + " belongs to no instance",
+                    "if it should not be in the cluster: etcdctl member remove " + member.id());
+            return;
+        }
+        Optional<InstanceId> instance =
+                InstanceId.fromName(member.name()).or(() -> sighting.flatMap(Sighting::instance));
+        boolean outside = instance.isPresent()
+                && observation.instanceOf(member).isEmpty()
+                && view.stateOf(member) instanceof Serving;
+        if (outside) {
+            add(
+                    Kind.OUTSIDE_GROUP,
+                    member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
+                    "nothing, if it is in the warm pool. Otherwise: aws autoscaling attach-instances --auto-scaling-group-name "
+                            + Shell.quote(group.name()) + " --instance-ids " + instance.get()
+                            + ". If it should leave the cluster: etcdctl member remove " + member.id());
+        }
+    }
+
+    /** Only an operator knows which data may be deleted. */
+    private void checkNoSpace(ClusterView view) {
+        if (view.noSpace()) {
+            add(
+                    Kind.NO_SPACE,
+                    "etcd refuses writes, because its database has reached its quota",
+                    "delete keys that are no longer needed, and then the history of all keys: etcdctl compact $(etcdctl endpoint"
+                            + " status -w fields | awk '/\"Revision\"/ { print $3 }'). Periodic mode then defragments the databases, and"
+                            + " etcd accepts writes again. Or raise etcd's --quota-backend-bytes on all members");
+        }
+    }
+
+    /** etcd supports two consecutive minor versions in one cluster. */
+    private void checkVersionSkew(ClusterView view) {
+        TreeMap<EtcdVersion, String> versions =
+                new TreeMap<>(Comparator.comparing(EtcdVersion::major).thenComparing(EtcdVersion::minor));
+        for (Member member : view.members()) {
+            if (view.stateOf(member) instanceof Serving serving) {
+                EtcdVersion version = EtcdVersion.parse(serving.version());
+                versions.merge(version, member.toString(), (some, more) -> some + ", " + more);
+            }
+        }
+        if (versions.size() > 1 && !areConsecutive(versions.firstKey(), versions.lastKey())) {
+            add(
+                    Kind.VERSION_SKEW,
+                    "the members run etcd versions that are not supported in one cluster: "
+                            + versions.entrySet().stream()
+                                    .map(one -> one.getKey() + " (" + one.getValue() + ")")
+                                    .collect(Collectors.joining(", ")),
+                    "upgrade all members to the same version, one minor version at a time:"
+                            + " https://etcd.io/docs/latest/upgrades/upgrading-etcd/");
+        }
+    }
+
+    /** Versions 2.3 and 3.0 are consecutive. */
+    private static boolean areConsecutive(EtcdVersion oldest, EtcdVersion newest) {
+        return oldest.major() == newest.major()
+                ? newest.minor() - oldest.minor() <= 1
+                : oldest.equals(new EtcdVersion(2, 3)) && newest.equals(new EtcdVersion(3, 0));
+    }
+
+    private void checkFewZones() {
+        List<Instance> expected = group.expected();
+        Set<String> zones = expected.stream().map(Instance::zone).collect(Collectors.toCollection(TreeSet::new));
+        if (expected.size() > 1 && zones.size() < 2) {
+            add(
+                    Kind.FEW_ZONES,
+                    "all instances of group " + group.name() + " are in one availability zone, "
+                            + String.join("", zones),
+                    toUseThreeZones());
+        }
+    }
+
+    /** Not while an instance is replaced, and not for what other conditions say: one zone, or two voters. */
+    private void checkZoneHoldsQuorum(ClusterView view) {
+        int voters = view.voters().size();
+        Map<String, Long> zones = group.expected().stream()
+                .collect(Collectors.groupingBy(Instance::zone, TreeMap::new, Collectors.counting()));
+        if (voters < 3 || zones.size() < 2 || !matchesGroup(view)) {
+            return;
+        }
+        zones.forEach((zone, there) -> {
+            if (voters - there < ClusterView.quorumOf(voters)) {
+                add(
+                        Kind.ZONE_HOLDS_QUORUM,
+                        "the loss of availability zone " + zone + " would cost the quorum: it has " + there + " of the "
+                                + voters + " voters",
+                        "use an odd number of instances, and " + toUseThreeZones());
+            }
+        });
+    }
+
+    private String toUseThreeZones() {
+        return "give the group subnets in three availability zones: aws autoscaling update-auto-scaling-group"
+                + " --auto-scaling-group-name " + Shell.quote(group.name())
+                + " --vpc-zone-identifier SUBNET,SUBNET,SUBNET";
+    }
+
+    private void checkEvenVoters(ClusterView view) {
+        int voters = view.voters().size();
+        if (voters % 2 == 0 && matchesGroup(view)) {
+            add(
+                    Kind.EVEN_VOTERS,
+                    voters + " voters tolerate no more failures than " + (voters - 1),
+                    "aws autoscaling set-desired-capacity --auto-scaling-group-name " + Shell.quote(group.name())
+                            + " --desired-capacity " + group.capacityForOneMore());
+        }
+    }
+
+    /** Whether the group is complete and each instance has exactly one voter. */
+    private boolean matchesGroup(ClusterView view) {
+        Set<InstanceId> expected = group.expected().stream().map(Instance::id).collect(Collectors.toSet());
+        Set<InstanceId> members = new HashSet<>();
+        view.voters().forEach(voter -> observation.instanceOf(voter).ifPresent(it -> members.add(it.id())));
+        return view.members().size() == members.size()
+                && members.equals(expected)
+                && expected.size() == group.desiredInstances();
+    }
+
+    private void checkTag(ClusterView view) {
+        group.clusterTag()
+                .filter(tag -> tag.isReadable() && !tag.names(view.id()))
+                .ifPresent(tag -> add(
+                        Kind.TAG_DIFFERS, Describe.tagDiffers(tag, view.id()), Describe.toChangeTag(tag, view.id())));
+    }
+
+    private void checkTagReadable() {
+        UnknownFormat.ofTag(group.clusterTag())
+                .ifPresent(refusal -> add(Kind.TAG_DIFFERS, refusal.reason().why(), refusal.fix()));
+    }
+
+    private void checkTagRefused() {
+        boolean tagged = group.clusterTag().filter(tag -> !tag.forming()).isPresent();
+        observation
+                .continuity()
+                .tagRefusal()
+                .filter(refusal -> !tagged || observation.tagRefusal().isPresent())
+                .ifPresent(refusal -> add(
+                        Kind.TAG_REFUSED,
+                        "AWS refuses to tag group " + group.name() + " with its cluster: " + refusal.why(),
+                        "correct this, or set the group's tag (group.cluster-tag) yourself"));
+    }
+
+    private void add(Kind kind, String message, String fix) {
+        conditions.add(new Condition(kind, message, fix));
+    }
+}

@@ -1,0 +1,270 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.lifecycle.GroupLoss;
+import io.etcdaws.membership.rules.lifecycle.WarmPool;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides what this node does next, by the first {@link Rule} that applies. The same observation and policy always give the same decision. */
+public final class Decider {
+    private final Observation observation;
+    private final Policy policy;
+    private final FoundClusters found;
+
+    /** This node in the member list; empty if it is not listed, or if there is no list. */
+    private final Optional<Listed> listed;
+
+    private final Optional<PeriodicRules> periodic;
+
+    private record Listed(Member own, ClusterView view, boolean hasQuorum) {}
+
+    private Decider(Observation observation, Policy policy) {
+        this.observation = observation;
+        this.policy = policy;
+        this.found = observation.clusters();
+        this.listed = found.view()
+                .flatMap(view -> Self.in(view, observation).map(own -> new Listed(own, view, found.serves())));
+        this.periodic =
+                listed.filter(Listed::hasQuorum).flatMap(it -> PeriodicRules.of(it.own, it.view, observation, policy));
+    }
+
+    public static Decision decide(Observation observation, Policy policy) {
+        Decider decider = new Decider(observation, policy);
+        Pausing pausing = new Pausing(decider.found, observation);
+        for (Rule rule : Rule.values()) {
+            Optional<Decision> decision = decider.apply(rule).flatMap(it -> pausing.filter(rule, it));
+            if (decision.isPresent()) {
+                return ShortLog.insteadOfStart(decision.get(), observation, policy);
+            }
+        }
+        throw new IllegalStateException("no rule applies to " + observation);
+    }
+
+    /** Empty if the rule does not apply. A rule may assume that no earlier one applies. */
+    private Optional<Decision> apply(Rule rule) {
+        return switch (rule) {
+            // Without it, there would be no observation.
+            case IDENTIFY_NODE -> Optional.empty();
+            case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
+            case RESTORE_SNAPSHOT -> Restoring.decide(found, observation, policy);
+            case LEAVE_CLUSTER -> Leaving.decideIfTerminating(found, observation, policy);
+            case REFUSE_UNKNOWN_FORMAT -> UnknownFormat.decide(found, observation);
+            case REFUSE_DATA_WITHOUT_LOG -> OwnData.refuseDataWithoutLog(observation.dataDirectory());
+            case REFUSE_COPIED_DATA ->
+                OwnData.stopDuplicateMember(observation, policy).or(() -> OwnData.refuseCopiedData(observation));
+            case SET_ASIDE_OLD_DATA -> OldData.decide(found, observation, policy);
+            case REFUSE_SECOND_CLUSTER -> SecondCluster.decide(observation, policy);
+            case SEVERAL_CLUSTERS ->
+                found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();
+            case CONFIRM_GROUP_LOSS -> GroupLoss.decide(observation, policy);
+            case ENTER_WARM_POOL -> WarmPool.completeLaunch(observation, policy);
+            case LEAVE_IF_AT_RISK ->
+                found.withQuorum().flatMap(view -> Leaving.decideIfAtRisk(view, observation, policy));
+            case REBUILD_MEMBER -> Rebuilding.decide(observation, policy);
+            case START_WITH_OWN_DATA ->
+                observation.dataDirectory().holdsData() ? startWithoutOwnQuorum() : startWithUnseenData();
+            case JOIN_CLUSTER ->
+                found.withQuorum()
+                        .filter(view -> listed.isEmpty())
+                        .map(view -> Joining.decide(view, observation, policy));
+            case START_AS_ADDED_MEMBER ->
+                listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
+            case REPLACE_LOST_DISK ->
+                listed.filter(it -> it.hasQuorum && observation.dataDirectory().isEmpty())
+                        .map(it -> replaceLostDisk(it.own, it.view));
+            case CONTINUE_AS_MEMBER ->
+                listed.filter(it -> it.hasQuorum && periodic.isEmpty()).map(it -> continueAsMember(it.own, it.view));
+            case FORM_NEW_CLUSTER ->
+                found.kind() == FoundClusters.Kind.NOTHING
+                        ? Optional.of(Forming.decide(observation, policy))
+                        : Optional.empty();
+            case WAIT_FOR_QUORUM -> waitForQuorum();
+            case TAG_GROUP -> periodic.flatMap(PeriodicRules::tagGroup);
+            case COMPLETE_LAUNCH -> periodic.flatMap(PeriodicRules::completeLaunch);
+            case REMOVE_DEAD_MEMBER -> periodic.flatMap(PeriodicRules::removeDeadMember);
+            case PROMOTE_LEARNER -> periodic.flatMap(PeriodicRules::promoteReadyLearner);
+            case REMOVE_STUCK_LEARNER -> periodic.flatMap(PeriodicRules::removeStuckLearner);
+            case CORRECT_PEER_URL -> periodic.flatMap(PeriodicRules::correctPeerUrl);
+            case REPLACE_ROOT_VOLUME -> periodic.flatMap(PeriodicRules::replaceRootVolume);
+            case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicRules::waitForOthers);
+            case NO_CHANGE_NEEDED -> periodic.map(PeriodicRules::keepMembers);
+            // It holds back the decisions of the other rules.
+            case PAUSE -> Optional.empty();
+            // They run beside the rounds, see Defragmentation, Findings, CorruptAlarm and SlowLeader.
+            case DEFRAGMENT, COMPARE_DATA, END_CORRUPT_ALARM, LEAVE_SLOW_DISK -> Optional.empty();
+        };
+    }
+
+    /** Starts the data unless its own cluster has quorum and a member list: the later rules then know more. */
+    private Optional<Decision> startWithoutOwnQuorum() {
+        return switch (found.kind()) {
+            case QUORUM ->
+                observation
+                        .dataDirectory()
+                        .cluster()
+                        .filter(ofData -> !found.ids().contains(ofData))
+                        .map(other -> startWithOwnData("this group runs cluster "
+                                + found.ids().get(0)
+                                + ", but the data belongs to another cluster that is not known to be replaced"));
+            case NO_QUORUM -> Optional.of(startWithOwnData("its cluster has no quorum until more members start"));
+            case NO_RELIABLE_LIST -> Optional.of(startWithOwnData("no reliable member list was found"));
+            case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> Optional.of(decideForSeveralClusters());
+            case NOTHING -> Optional.of(startWithOwnData("no other etcd answers"));
+        };
+    }
+
+    /** The old file may say `new`, and members that lost their data could form a second cluster with it. */
+    private Optional<Decision> startWithUnseenData() {
+        boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
+        String why = "this node is a member of a cluster that has no quorum until more members start";
+        return listed.filter(it -> mayHoldData && !it.hasQuorum && !isAdded(it))
+                .map(it -> new WritePeersFile(
+                        InitialClusters.toJoin(it.view, observation),
+                        Rule.START_WITH_OWN_DATA.because(why, "listed as " + it.own.details())));
+    }
+
+    /** Whether the cluster has added this node, and its etcd can start for the first time. */
+    private boolean isAdded(Listed node) {
+        // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
+        return !node.own.started()
+                && !observation.dataDirectory().isOf(node.own)
+                && (node.hasQuorum || !Self.isElsewhere(node.own, observation));
+    }
+
+    private Decision continueAsMember(Member own, ClusterView view) {
+        String why = observation.ownEtcdHangs()
+                ? "this node is a member of the cluster, but its etcd does not answer"
+                : Rebuilding.describeStart(observation)
+                        .orElse("this node is a member of the cluster, so etcd continues with its data");
+        return new WritePeersFile(
+                InitialClusters.toFormAgain(view, observation, policy),
+                Rule.CONTINUE_AS_MEMBER.because(why, "listed as " + own.details()));
+    }
+
+    private Decision replaceLostDisk(Member own, ClusterView view) {
+        String lost = "this node's data directory is empty, but the cluster still lists it as a member";
+        // Only a refused connection proves that no etcd runs here. Silence means that it hangs.
+        PeerState here = observation.ownEtcd();
+        if (!(here instanceof NotServing) || !Removal.isUnresponsive(own, view)) {
+            return Wait.untilSafe(
+                    "etcd on this node to stop",
+                    here instanceof Serving
+                            ? "if etcd keeps its data in another directory, set etcd.data-dir to it. If the data was"
+                                    + " deleted while etcd ran, stop etcd on this node"
+                            : "stop etcd on this node",
+                    Rule.REPLACE_LOST_DISK.because(
+                            lost + ", and etcd may still run here", here.describe(), Describe.member(own, view)));
+        }
+        if (leavesItToNextStart()) {
+            return Wait.untilSafe(
+                    "the next start of etcd, which decides about the member",
+                    "put the data back if you have moved it, and run: systemctl start etcd. If its unit does not run etcd-aws --once before etcd, run that first",
+                    Rule.REPLACE_LOST_DISK.because(lost + ". etcd is stopped, so the data may come back"));
+        }
+        Optional<String> guard = Removal.guardQuorum(own, view);
+        if (guard.isPresent()) {
+            return Wait.untilSafe(
+                    "enough healthy voters to remove this node's old member",
+                    "start the other members first",
+                    Rule.REPLACE_LOST_DISK.because(lost, guard.get()));
+        }
+        String why = lost + ". The old member must be removed first, because a member must never return without"
+                + " its votes";
+        return new ChangeMembership(
+                new Remove(own),
+                view,
+                Rule.REPLACE_LOST_DISK.because(why, "etcd.data-dir is configured and contains no member"));
+    }
+
+    /** Periodic mode only prepares a start of etcd before it has settled, and where one-shot mode does not. */
+    private boolean leavesItToNextStart() {
+        return policy.periodic().isPresent()
+                && (observation.continuity().settled()
+                        || observation.dataDirectory().examination().startedByOnce());
+    }
+
+    private Decision startWithOwnData(String why) {
+        return OwnData.decide(why, observation, policy);
+    }
+
+    private Optional<Decision> waitForQuorum() {
+        return switch (found.kind()) {
+            case QUORUM, NOTHING -> Optional.empty();
+            case NO_QUORUM -> found.view().map(this::waitForMissingMembers);
+            case NO_RELIABLE_LIST -> Optional.of(waitForReliableList(found.ids().get(0)));
+            case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> Optional.of(decideForSeveralClusters());
+        };
+    }
+
+    private Decision waitForMissingMembers(ClusterView view) {
+        Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
+                .filter(it -> it.mayBeQuorumOf(view.voters().size()));
+        if (running.isPresent()) {
+            return running.get().await(Rule.WAIT_FOR_QUORUM);
+        }
+        boolean unseenData = listed.isPresent() && observation.dataDirectory().isUnknown();
+        String fix =
+                "start etcd on the missing members. If they are gone for good, run on one node: etcd-aws snapshot restore latest"
+                        + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
+        String why = "cluster " + view.id() + " has no quorum, so no node can join it";
+        return Wait.untilSafe(
+                "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));
+    }
+
+    private static Decision waitForReliableList(ClusterId cluster) {
+        return Wait.untilSafe(
+                "a reliable member list: the leader's, or one that a majority of the members agrees on",
+                "check the network between this node and the other members",
+                Rule.WAIT_FOR_QUORUM.because(
+                        "cluster " + cluster + " serves, but its leader does not answer this node"));
+    }
+
+    private Decision decideForSeveralClusters() {
+        boolean starts =
+                policy.role() == Role.MEMBER && !observation.continuity().settled();
+        if (starts && observation.dataDirectory().holdsData()) {
+            return startWithOwnData("the group has members of more than one cluster");
+        }
+        String fix = FoundClusters.FIX_FOR_SEVERAL;
+        Reason reason = Rule.SEVERAL_CLUSTERS.because(
+                "the group has members of more than one cluster: " + found.ids(), Describe.peers(observation));
+        return found.serves() ? new Refuse(fix, reason) : Wait.untilSafe("one cluster with quorum", fix, reason);
+    }
+
+    private Decision followMembers() {
+        if (found.isSeveral()) {
+            return decideForSeveralClusters();
+        }
+        String group = observation.group().name();
+        if (found.withQuorum().isEmpty()) {
+            return Wait.forOthers(
+                    "a cluster with quorum in group " + group,
+                    Rule.FOLLOW_MEMBERS.because("no cluster serves there yet"));
+        }
+        ClusterView view = found.withQuorum().get();
+        List<String> members = view.members().stream().map(Member::details).toList();
+        return new WritePeersFile(
+                InitialClusters.forProxy(view, observation),
+                Rule.FOLLOW_MEMBERS.because("this machine is a proxy for group " + group, members));
+    }
+}

@@ -1,0 +1,181 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.InitialCluster.Entry;
+import io.etcdaws.model.etcd.InitialCluster.State;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Builds the content of the peers file from the group or from a member list. */
+final class InitialClusters {
+    private static final Pattern WRITABLE = Pattern.compile("[A-Za-z0-9._~:/@%+-]+");
+
+    private InitialClusters() {}
+
+    /** A new cluster with the group's expected instances. */
+    static InitialCluster toForm(Observation observation, Policy policy, Optional<String> predecessor) {
+        List<Entry> entries = ofGroup(observation, policy);
+        List<String> names = entries.stream().map(Entry::name).toList();
+        String token = BootstrapId.token(policy.clusterToken(), names, predecessor);
+        return new InitialCluster(State.NEW, observation.self().id().value(), entries, token, false);
+    }
+
+    static ClusterId idOf(InitialCluster cluster) {
+        List<List<PeerUrl>> urls = cluster.entries().stream()
+                .map(entry -> List.of(PeerUrl.parse(entry.peerUrl())))
+                .toList();
+        return BootstrapId.of(urls, cluster.token());
+    }
+
+    /** For a node with data. etcd ignores the list, and cannot form a second cluster with it if the data is lost. */
+    static InitialCluster toRestart(Observation observation, Policy policy) {
+        return existing(observation.self(), ofGroup(observation, policy));
+    }
+
+    /** The same without knowledge of other nodes. */
+    static InitialCluster toRestart(Node self, Policy policy) {
+        return existing(self, List.of(entry(self.id(), policy.peerUrl(self.address()))));
+    }
+
+    /** The same with the members of an earlier file, which may have said {@code new}. */
+    static InitialCluster toRestart(InitialCluster stored) {
+        return new InitialCluster(State.EXISTING, stored.name(), stored.entries(), "", false);
+    }
+
+    private static InitialCluster existing(Node self, List<Entry> entries) {
+        return new InitialCluster(State.EXISTING, self.id().value(), entries, "", false);
+    }
+
+    /** The expected instances with an address, and this node. */
+    private static List<Entry> ofGroup(Observation observation, Policy policy) {
+        Node self = observation.self();
+        List<Entry> entries = new ArrayList<>(List.of(entry(self.id(), policy.peerUrl(self.address()))));
+        observation
+                .otherInstances()
+                .filter(Instance::expected)
+                .forEach(other -> other.address()
+                        .filter(address -> !address.equals(self.address()))
+                        .ifPresent(address -> entries.add(entry(other.id(), policy.peerUrl(address)))));
+        return entries;
+    }
+
+    private static Entry entry(InstanceId name, PeerUrl url) {
+        return new Entry(name.value(), url.text());
+    }
+
+    /** Exactly the listed members, which etcd requires to join. */
+    static InitialCluster toJoin(ClusterView view, Observation observation) {
+        return existing(observation.self(), entries(view.members(), Self.in(view, observation), observation));
+    }
+
+    /** The original list and token of the cluster. An etcd without data cannot form another cluster with it. */
+    static InitialCluster toFormAgain(ClusterView view, Observation observation, Policy policy) {
+        String token = tokenOf(view.id(), view.members(), observation, policy).orElse(policy.clusterToken());
+        InitialCluster file = adopted(view.members(), Self.in(view, observation), token, observation);
+        return EtcdsOwnToken.mayBe(token, policy) ? file.withoutToken() : file;
+    }
+
+    /** The list of a cluster that is forming, and lists this node. */
+    static InitialCluster toFormWith(List<Member> members, String token, Observation observation) {
+        Optional<Member> own = members.stream()
+                .filter(member -> Self.isAwaited(member, observation))
+                .findFirst();
+        return adopted(members, own, token, observation);
+    }
+
+    private static InitialCluster adopted(
+            List<Member> members, Optional<Member> own, String token, Observation observation) {
+        return new InitialCluster(
+                State.NEW, observation.self().id().value(), entries(members, own, observation), token, false);
+    }
+
+    /** The token that gives this cluster id: the computed or the configured one. Empty if another token was used. */
+    static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, Policy policy) {
+        List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
+        List<String> names = members.stream().map(Member::name).toList();
+        Optional<String> predecessor = observation.tag().flatMap(ClusterTag::predecessor);
+        // --force-new-cluster without a value leaves the predecessor in the tag.
+        Optional<String> tagged = observation.tag().map(ClusterTag::cluster);
+        return Stream.of(
+                        BootstrapId.token(policy.clusterToken(), names, predecessor),
+                        BootstrapId.token(policy.clusterToken(), names, tagged),
+                        policy.clusterToken())
+                .filter(token -> BootstrapId.of(urls, token).equals(id))
+                .findFirst();
+    }
+
+    /** The started members, for a proxy. */
+    static InitialCluster forProxy(ClusterView view, Observation observation) {
+        List<Member> started = view.members().stream().filter(Member::started).toList();
+        List<Entry> entries = entries(started, Optional.empty(), observation);
+        return new InitialCluster(State.EXISTING, observation.self().id().value(), entries, "", true);
+    }
+
+    private static List<Entry> entries(List<Member> members, Optional<Member> own, Observation observation) {
+        String ownName = observation.self().id().value();
+        Set<String> taken = new HashSet<>();
+        Map<MemberId, String> names = new HashMap<>();
+        own.ifPresent(self -> names.put(self.id(), ownName));
+        taken.add(ownName);
+        // Existing names go first, so that no new member takes one.
+        for (Member member : members) {
+            if (writable(member.name())
+                    && unique(member, members)
+                    && !names.containsKey(member.id())
+                    && taken.add(member.name())) {
+                names.put(member.id(), member.name());
+            }
+        }
+        List<Entry> entries = new ArrayList<>();
+        for (Member member : members) {
+            String name = names.computeIfAbsent(member.id(), id -> substitute(member, taken, observation));
+            member.peerUrls().forEach(url -> entries.add(new Entry(name, url.text())));
+        }
+        return entries;
+    }
+
+    private static boolean unique(Member member, List<Member> members) {
+        return members.stream().map(Member::name).filter(member.name()::equals).count() == 1;
+    }
+
+    /** Whether every format of the peers file can contain the name. */
+    private static boolean writable(String name) {
+        return WRITABLE.matcher(name).matches();
+    }
+
+    /** A substitute name. It must be unique, because etcd merges entries with the same name. */
+    private static String substitute(Member member, Set<String> taken, Observation observation) {
+        return instanceOf(member, observation)
+                .map(InstanceId::value)
+                .filter(taken::add)
+                .orElse(member.id().toString());
+    }
+
+    private static Optional<InstanceId> instanceOf(Member member, Observation observation) {
+        return member.peerUrls().stream()
+                .flatMap(url -> observation.group().findAt(url.host()).stream())
+                .map(Instance::id)
+                .findFirst()
+                .or(() -> observation.sightingOf(member).flatMap(Sighting::instance));
+    }
+}

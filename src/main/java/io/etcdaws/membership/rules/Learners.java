@@ -1,0 +1,66 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds learners to promote or remove. */
+record Learners(ClusterView view, Observation observation, Duration timeout) {
+    /** How much longer the timeout is while etcd receives its first snapshot, during which it reports no progress. */
+    private static final int LONGER_WHILE_IT_RUNS = 10;
+
+    /** The up-to-date learners on expected instances. */
+    List<Member> ready() {
+        return ours().stream()
+                .filter(view::hasCaughtUp)
+                .filter(observation::expects)
+                .filter(learner -> !isDisputed(learner, view, observation))
+                .toList();
+    }
+
+    /** Whether its data may be a copy of wrong data, and the quorum can do without its vote. */
+    static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
+        return observation.continuity().voteCheck().disputedIn(view).contains(learner.id())
+                && !observation.isQuorumLeaving(view);
+    }
+
+    /** The learners that have made no progress for too long. */
+    List<Member> stuck() {
+        return ours().stream().filter(this::isStuck).toList();
+    }
+
+    private boolean isStuck(Member learner) {
+        Instant idleSince = observation.continuity().learnersIdleSince().get(learner.id());
+        return !view.hasCaughtUp(learner) && idleSince != null && observation.hasPassed(timeoutOf(learner), idleSince);
+    }
+
+    private Duration timeoutOf(Member learner) {
+        // Before its first snapshot is complete, its cluster seems to be forming.
+        boolean receiving = ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
+        return receiving ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
+    }
+
+    /** The learners outside the group, if an instance of the group waits to join. */
+    List<Member> outside(Duration removeAfter) {
+        List<Member> outside = ours().stream()
+                .filter(learner -> observation.sightingOf(learner).stream()
+                        .anyMatch(it -> it.instance().isPresent() && !it.inGroup() && it.hasLasted(removeAfter)))
+                .toList();
+        boolean inTheWay = !outside.isEmpty()
+                && !observation.expectedWithout(view.members()).isEmpty();
+        return inTheWay ? outside : List.of();
+    }
+
+    /** The learners that belong to this group, as far as is known. */
+    List<Member> ours() {
+        return view.members().stream()
+                .filter(Member::learner)
+                .filter(learner -> !Removal.isForeign(learner, observation))
+                .toList();
+    }
+}

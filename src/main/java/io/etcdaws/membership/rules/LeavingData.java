@@ -1,0 +1,72 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.Optional;
+
+/** What the data on a node that goes out of service may be worth, see {@link Leaving}. */
+record LeavingData(Observation observation, Policy policy) {
+    boolean mayHoldData() {
+        return switch (observation.dataDirectory().content()) {
+            case HOLDS_DATA -> !isCopy();
+            case WITHOUT_LOG -> true;
+            case UNKNOWN -> observation.peersFilePresent();
+            case EMPTY -> false;
+        };
+    }
+
+    /** This rule comes before those that keep data from starting. */
+    private boolean mayStartData() {
+        return OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
+                && OwnData.refuseCopiedData(observation).isEmpty()
+                && SecondCluster.decide(observation, policy).isEmpty()
+                && UnknownFormat.in(observation).isEmpty()
+                && observation
+                        .dataDirectory()
+                        .cluster()
+                        .filter(this::wasReplaced)
+                        .isEmpty();
+    }
+
+    private boolean isCopy() {
+        return observation.dataDirectory().copiedFrom(observation.self().id()).isPresent();
+    }
+
+    /** Whether this node has data of another cluster, which may be the one that is needed. */
+    boolean mayBeNeededBeside(ClusterView view) {
+        PeerState here = observation.ownEtcd();
+        Optional<ClusterId> own = observation.dataDirectory().cluster().or(here::reportedCluster);
+        // A cluster that is still forming has no acknowledged writes.
+        if (own.isEmpty() || isCopy() || here instanceof PeerState.Forming) {
+            return false;
+        }
+        return !own.get().equals(view.id()) && !wasReplaced(own.get());
+    }
+
+    private boolean wasReplaced(ClusterId cluster) {
+        return observation.tag().stream().anyMatch(tag -> tag.replaces(cluster));
+    }
+
+    /** If its etcd cannot provide one, the voters of a quorum save theirs. A cluster that has never served has no data to lose. */
+    boolean needsLastSnapshot(FoundClusters found) {
+        if (LastSnapshot.canBeSaved(observation)) {
+            return true;
+        }
+        // After a reboot in a group without a tag, only etcd can tell that its data has never served.
+        boolean mayHaveServed = observation.tag().filter(tag -> !tag.forming()).isPresent()
+                || observation.continuity().clusterSeen().isPresent()
+                || (observation.dataDirectory().holdsData() && !(observation.ownEtcd() instanceof PeerState.Forming));
+        boolean replaced =
+                observation.dataDirectory().cluster().filter(this::wasReplaced).isPresent();
+        return mayHaveServed && mayHoldData() && !replaced && found.withQuorum().isEmpty();
+    }
+
+    boolean mustStartData() {
+        return mayHoldData() && !observation.continuity().settled() && mayStartData();
+    }
+}

@@ -1,0 +1,255 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Starts etcd with this node's own data (rule {@code start-with-own-data}).
+ *
+ * <p>The node asks no other node first, so that a cluster recovers by itself after a power failure. Three kinds of data
+ * never start: copied data, data without all of its write-ahead log, and data of a replaced cluster, see {@link OldData}.
+ */
+public final class OwnData {
+    public static final String FIX_WITHOUT_LOG =
+            "if etcd keeps its log in another directory, set etcd.wal-dir (ETCD_WAL_DIR). If that is not mounted,"
+                    + " also in the container of etcd-aws, mount it. If the log is lost, move etcd's member directory away; the node then"
+                    + " joins as a new member";
+
+    private static final String TO_GIVE_UP = "To give up the data, stop etcd on all nodes that have it,"
+            + " move etcd's member directory away on this node, and run this again";
+
+    private OwnData() {}
+
+    /**
+     * What a node knows without asking a peer.
+     *
+     * @param node this node; empty if the instance metadata cannot be read
+     * @param stored the cluster that the peers file describes
+     * @param tag the group's tag; empty if there is none or AWS did not answer
+     * @param asksPeers whether the peers may know a reason against the start, as after an early exit of etcd
+     */
+    public record Known(
+            InstanceId self,
+            Optional<Node> node,
+            DataDirectory data,
+            PeersFileState peersFile,
+            Optional<InitialCluster> stored,
+            Optional<ClusterTag> tag,
+            boolean asksPeers) {}
+
+    /** Decides without asking a peer; empty if peers must be asked first. */
+    public static Optional<Decision> decideWithoutPeers(Known known, Policy policy) {
+        Optional<Refuse> unreadable = UnknownFormat.ofNote(known.data());
+        if (unreadable.isPresent()) {
+            return Optional.of(unreadable.get());
+        }
+        if (!known.data().holdsData()) {
+            return refuseDataWithoutLog(known.data());
+        }
+        Optional<Decision> copied = refuseCopiedData(known.data(), known.self());
+        if (copied.isPresent()) {
+            return copied;
+        }
+        if (isGivenUp(known.data(), policy) && known.tag().isEmpty()) {
+            String why = "--force-new-cluster names the cluster of this node's data, and without the group's tag"
+                    + " it is unknown whether that cluster was replaced";
+            return Optional.of(new Refuse(
+                    "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
+                    Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
+        }
+        boolean mayBeReplaced = known.tag().stream().anyMatch(tag -> mayBeReplaced(known.data(), tag));
+        if (known.asksPeers()
+                || ShortLog.isIn(known.data())
+                || known.data().writtenOn().isEmpty()
+                || mayBeReplaced) {
+            return Optional.empty();
+        }
+        String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";
+        Reason reason = Rule.START_WITH_OWN_DATA.because(
+                "this node has its own data, so etcd starts with it at once" + flag, Describe.ownData(known.data()));
+        return known.peersFile() == PeersFileState.CURRENT
+                ? Optional.of(new KeepPeersFile(reason))
+                : toRestart(known, policy).map(content -> new WritePeersFile(content, reason));
+    }
+
+    /**
+     * If only the settings have changed, the file keeps its members. That needs no metadata, and keeps the peer URL at which the other
+     * members reach this one.
+     */
+    private static Optional<InitialCluster> toRestart(Known known, Policy policy) {
+        return known.stored()
+                .filter(stored -> stored.name().equals(known.self().value()))
+                .filter(stored -> known.node().stream().allMatch(node -> isAt(node.address(), stored)))
+                .map(InitialClusters::toRestart)
+                .or(() -> known.node().map(node -> InitialClusters.toRestart(node, policy)));
+    }
+
+    private static boolean isAt(Address address, InitialCluster file) {
+        return file.ownPeerUrls().stream().map(PeerUrl::host).anyMatch(address::equals);
+    }
+
+    /**
+     * A warning if the peers file of a member with data has another peer port or scheme than the settings. The settings alone must not move a
+     * member: the others would still call its old URL, and could lose their quorum.
+     */
+    public static Optional<String> describeOtherPeerUrl(InitialCluster file, Policy policy) {
+        List<PeerUrl> own = file.ownPeerUrls();
+        if (own.isEmpty() || own.stream().anyMatch(url -> url.differsOnlyInHost(policy.peerUrl(url.host())))) {
+            return Optional.empty();
+        }
+        PeerUrl configured = policy.peerUrl(own.get(0).host());
+        return Optional.of(
+                "etcd.peer-scheme and etcd.peer-port give the peer URL " + configured + ", but the peers file keeps "
+                        + own.get(0)
+                        + ", because the other members may only know that one. To change it, run etcdctl member update"
+                        + " MEMBER_ID --peer-urls=" + configured + ", delete the peers file, and restart etcd");
+    }
+
+    private static boolean isGivenUp(DataDirectory data, Policy policy) {
+        return data.cluster().map(ClusterId::toString).filter(policy::givesUp).isPresent();
+    }
+
+    static Optional<Decision> refuseDataWithoutLog(DataDirectory data) {
+        if (data.content() != DataDirectory.Content.WITHOUT_LOG) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refuse(
+                FIX_WITHOUT_LOG,
+                Rule.REFUSE_DATA_WITHOUT_LOG.because(
+                        "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
+    }
+
+    private static boolean mayBeReplaced(DataDirectory data, ClusterTag tag) {
+        boolean replacesAny = !tag.replaced().isEmpty() || tag.restore().isPresent();
+        return !tag.isReadable() || data.cluster().map(tag::replaces).orElse(replacesAny);
+    }
+
+    /**
+     * Whether etcd on this node serves with the data on its disk. Until then, the data may be a copy from another node whose etcd has
+     * not started yet.
+     */
+    public static boolean isInUse(Observation seen) {
+        PeerState here = seen.ownEtcd();
+        return seen.dataDirectory()
+                .identity()
+                .filter(own -> ClusterFinder.isMember(here, own.member(), own.cluster()))
+                .isPresent();
+    }
+
+    /** Refuses data that belongs to a member on another instance. */
+    static Optional<Decision> refuseCopiedData(Observation observation) {
+        InstanceId self = observation.self().id();
+        DataDirectory data = observation.dataDirectory();
+        Optional<InstanceId> listedAs = data.identity()
+                .flatMap(own -> listed(own, observation))
+                .flatMap(member -> InstanceId.fromName(member.name()));
+        return refuseCopiedData(data, self)
+                .or(() -> listedAs.flatMap(instance -> refuseCopiedData(data.writtenOn(instance), self)))
+                .or(() -> servesElsewhere(observation).map(address -> refuseCopyFrom("the node at " + address, data)));
+    }
+
+    /**
+     * The member of this data in the cluster's list. Without quorum, it does not count if its instance is gone: its disk may have been moved
+     * here, and be needed.
+     */
+    private static Optional<Member> listed(DataDirectory.Identity own, Observation observation) {
+        boolean gone = Optional.ofNullable(observation.sightings().get(own.member()))
+                .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
+                .isPresent();
+        Optional<SeenCluster> seen = SeenCluster.in(observation)
+                .filter(it -> own.cluster().equals(it.view().id()));
+        if (seen.isPresent()) {
+            return seen.filter(cluster -> cluster.hasQuorum() || !gone)
+                    .flatMap(cluster -> cluster.view().find(own.member()));
+        }
+        // No list is reliable, or another cluster runs in the group.
+        return new TreeMap<>(observation.peers())
+                .values().stream()
+                        .filter(peer -> !gone && peer.reportedCluster().equals(Optional.of(own.cluster())))
+                        .flatMap(peer -> peer.reportedMembers().stream())
+                        .filter(member -> member.id().equals(own.member()))
+                        .findFirst();
+    }
+
+    private static Optional<Decision> refuseCopiedData(DataDirectory data, InstanceId self) {
+        return data.copiedFrom(self).map(origin -> refuseCopyFrom("instance " + origin, data));
+    }
+
+    /** The other address at which the member of this data serves, if any. */
+    static Optional<Address> servesElsewhere(Observation observation) {
+        Optional<DataDirectory.Identity> identity = observation.dataDirectory().identity();
+        return identity.filter(own -> observation.ownEtcd() instanceof PeerState.NotServing)
+                .flatMap(own -> ClusterFinder.whereItServes(own.member(), own.cluster(), observation.peers()));
+    }
+
+    /**
+     * Stops an etcd without quorum if the same member serves on another instance: two copies of one disk started at the same moment. The
+     * next start is refused.
+     */
+    static Optional<Decision> stopDuplicateMember(Observation observation, Policy policy) {
+        PeerState here = observation.ownEtcd();
+        boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
+                || (here instanceof PeerState.Serving serving && !serving.healthy());
+        DataDirectory.Identity own = observation.dataDirectory().identity().orElse(null);
+        if (own == null || !withoutQuorum || policy.periodic().isEmpty()) {
+            return Optional.empty();
+        }
+        return observation
+                .otherInstances()
+                .filter(other -> observation.etcdOn(other).orElse(null) instanceof PeerState.Serving there
+                        && there.healthy()
+                        && ClusterFinder.isMember(there, own.member(), own.cluster()))
+                .findFirst()
+                .map(twin -> new StopEtcd(Rule.REFUSE_COPIED_DATA.because(
+                        "the same member serves on instance " + twin.id() + ", so one of the two disks is a copy",
+                        Describe.ownData(observation.dataDirectory()))));
+    }
+
+    public static String fixOfCopy(String origin) {
+        return "move etcd's member directory away; the node then joins as a new member. Only if the disk itself was moved here,"
+                + " terminate " + origin + " and delete the file " + InstanceNote.FILE + " beside the data instead";
+    }
+
+    private static Decision refuseCopyFrom(String origin, DataDirectory data) {
+        String why = "the data on this node was copied from " + origin
+                + ", and two members with the same id would lose acknowledged writes";
+        return new Refuse(fixOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, Describe.ownData(data)));
+    }
+
+    static Decision decide(String why, Observation observation, Policy policy) {
+        Reason reason = Rule.START_WITH_OWN_DATA.because(
+                Rebuilding.describeStart(observation).orElse("etcd can start with the data on this node") + "; " + why);
+        // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a
+        // second cluster.
+        return observation.peersFile() == PeersFileState.CURRENT
+                        && observation.dataDirectory().holdsData()
+                ? new KeepPeersFile(reason)
+                : new WritePeersFile(InitialClusters.toRestart(observation, policy), reason);
+    }
+}

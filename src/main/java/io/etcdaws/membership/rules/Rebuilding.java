@@ -1,0 +1,305 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.membership.rules.lifecycle.RootVolume;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.Trial;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Removes this node's member if its data is proven to be bad (rule {@code rebuild-member} in docs/rules.md). The rules for a removed
+ * member then set the data aside, and join again.
+ *
+ * <p>If the member must stay, the later rules decide as for good data. It may be the only copy, so etcd starts with it, unless it has a {@link ShortLog}.
+ */
+public final class Rebuilding {
+    /** A disk that fails more often is not worth another copy. */
+    private static final int MOST_REBUILDS = 2;
+
+    /** One other copy cannot be checked against anything, and the next failure would lose it. */
+    private static final int FEWEST_OTHER_VOTERS = 2;
+
+    /** etcd reserves two files of its write-ahead log. */
+    private static final long LOG_BYTES = 128_000_000;
+
+    private static final String RUNBOOK = "see \"A member has bad data\" in docs/runbooks.md";
+
+    /** Why the member stays, and the way out. */
+    private record Obstacle(String why, String fix) {}
+
+    private final Flaw flaw;
+    private final Observation observation;
+    private final Policy policy;
+    private final Optional<ClusterView> cluster;
+
+    private Rebuilding(Flaw flaw, Observation observation, Policy policy) {
+        this.flaw = flaw;
+        this.observation = observation;
+        this.policy = policy;
+        // etcd's alarm CORRUPT only ends when the member is gone.
+        this.cluster = ClusterFinder.findApartFromAlarm(observation)
+                .withQuorum()
+                .filter(view -> view.id().equals(flaw.of().cluster()));
+    }
+
+    private static Optional<Rebuilding> of(Observation observation, Policy policy) {
+        return observation.dataDirectory().flaw().map(flaw -> new Rebuilding(flaw, observation, policy));
+    }
+
+    static Optional<Decision> decide(Observation observation, Policy policy) {
+        return of(observation, policy).flatMap(Rebuilding::decide);
+    }
+
+    private Optional<Decision> decide() {
+        ClusterView view = cluster.orElse(null);
+        Member own = cluster.flatMap(it -> Self.in(it, observation)).orElse(null);
+        if (view == null || own == null) {
+            return tagGroup();
+        }
+        // Only a start makes a trial. Since the last one, the operator may have repaired the data.
+        boolean outdated = flaw.kind() == Flaw.Kind.DAMAGED && policy.periodic().isPresent();
+        if (outdated || flaw.kind() == Flaw.Kind.SHORT_LOG) {
+            return Optional.empty();
+        }
+        return removeOwnMember(own, view).or(() -> giveUpLeadership(own, view));
+    }
+
+    /** Other nodes cannot see data with which etcd does not start. Only the tag keeps them from forming a second cluster. */
+    private Optional<Decision> tagGroup() {
+        ClusterId own = flaw.of().cluster();
+        boolean hidden = observation.peers().values().stream()
+                        .allMatch(peer -> peer.reportedCluster().isEmpty())
+                && observation
+                        .peers(PeerState.Forming.class)
+                        .noneMatch(it -> Forming.canForm(it.members(), observation));
+        boolean givenUp = policy.givesUp(own.toString()) || policy.overrulesTag();
+        if (!hidden
+                || givenUp
+                || observation.tag().isPresent()
+                || observation.tagRefusal().isPresent()) {
+            return Optional.empty();
+        }
+        String why = problem() + ", and no member answers. Without a tag, other nodes could form a second cluster";
+        return Optional.of(new WriteTag(
+                ClusterTag.of(own), Rule.TAG_GROUP.because(why, Describe.ownData(observation.dataDirectory()))));
+    }
+
+    private Optional<Decision> removeOwnMember(Member own, ClusterView view) {
+        if (findObstacle(own, view).isPresent()) {
+            return Optional.empty();
+        }
+        List<String> evidence = new ArrayList<>(flaw.evidence());
+        evidence.add(Describe.ownData(observation.dataDirectory()));
+        evidence.add(Removal.quorumWithout(own, view));
+        String why = problem() + ". Its member is removed, the data is set aside, and the node joins again";
+        return Optional.of(new ChangeMembership(new Remove(own), view, Rule.REBUILD_MEMBER.because(why, evidence)));
+    }
+
+    /**
+     * A node that joins copies the leader's data. Among a quorum of others is one with good data, so the leadership does not go round in a
+     * circle.
+     */
+    private Optional<Decision> giveUpLeadership(Member own, ClusterView view) {
+        long others = view.votersExcept(own).stream().filter(view::isReachable).count();
+        if (!policy.rebuilds()
+                || view.ignoresAlarm()
+                || others < ClusterView.quorumOf(view.voters().size())) {
+            return Optional.empty();
+        }
+        return Leaving.chooseNextLeader(own, view, voter -> true)
+                .map(next -> new TransferLeadership(
+                        next, view, Rule.REBUILD_MEMBER.because(problem() + ", and its member is the leader")));
+    }
+
+    /** Reports bad data, with the way out if it is not rebuilt. */
+    public static Optional<Condition> condition(Observation observation, Policy policy) {
+        return of(observation, policy).map(Rebuilding::condition);
+    }
+
+    private Condition condition() {
+        if (flaw.kind() == Flaw.Kind.SHORT_LOG) {
+            return ShortLog.condition(flaw, observation);
+        }
+        Optional<Obstacle> obstacle = cluster.isEmpty()
+                ? Optional.of(withoutQuorum())
+                : Self.in(cluster.get(), observation).flatMap(own -> findObstacle(own, cluster.get()));
+        return obstacle.map(it -> new Condition(
+                        Condition.Kind.BAD_DATA, problem() + ". It is not rebuilt, because " + it.why, it.fix))
+                .orElseGet(() -> new Condition(
+                        Condition.Kind.BAD_DATA,
+                        problem(),
+                        "nothing; etcd-aws rebuilds the member. If etcd is stopped: systemctl start etcd"));
+    }
+
+    /** Why etcd starts although its data is bad; empty if it is not. */
+    static Optional<String> describeStart(Observation observation) {
+        return observation
+                .dataDirectory()
+                .flaw()
+                .map(flaw -> flaw.kind() == Flaw.Kind.SHORT_LOG
+                        ? "the log on this node ends before its database, but a quorum of other members has all entries"
+                        : "the data on this node is bad and cannot be rebuilt now, so etcd tries to run with it");
+    }
+
+    private String problem() {
+        return "the data on this node " + flaw;
+    }
+
+    private Obstacle withoutQuorum() {
+        if (observation
+                .clusters()
+                .serving()
+                .filter(id -> !id.equals(flaw.of().cluster()))
+                .isPresent()) {
+            return new Obstacle(
+                    "the group runs another cluster, so this may be the only copy",
+                    "if you need the data of this node's cluster, see docs/restore.md. Otherwise stop etcd on this node,"
+                            + " move its member directory away, and start it again");
+        }
+        return new Obstacle(
+                "the other members have no quorum",
+                "start etcd on the other nodes. If they cannot have a quorum without this one, run on a node with good"
+                        + " data, or on this one if it is the only one: etcd-aws snapshot restore latest");
+    }
+
+    private Optional<Obstacle> findObstacle(Member own, ClusterView view) {
+        return checkOtherVoters(own, view)
+                .or(() -> checkVersion(view))
+                .or(() -> checkSetting(own))
+                .or(this::checkLimit)
+                .or(() -> checkReturn(view))
+                .or(() -> checkSpace(view))
+                .or(() -> checkOtherChanges(own, view))
+                .or(() -> Pausing.protecting(own, view, observation)
+                        .map(pause -> new Obstacle("the group is paused", Pause.TO_END)));
+    }
+
+    private Optional<Obstacle> checkOtherVoters(Member own, ClusterView view) {
+        List<Member> others = view.votersExcept(own);
+        if (others.size() < FEWEST_OTHER_VOTERS) {
+            return Optional.of(new Obstacle(
+                    "the cluster has fewer than two other voters",
+                    "save a snapshot on the node with good data, and " + RUNBOOK));
+        }
+        // A member that cannot run adds nothing to the quorum.
+        long well = others.stream()
+                .filter(voter -> view.isReachable(voter) && view.hasCaughtUp(voter))
+                .count();
+        if (flaw.kind() != Flaw.Kind.DIFFERS
+                && well >= ClusterView.quorumOf(view.voters().size())
+                && view.keepsQuorumWithout(own)) {
+            return Optional.empty();
+        }
+        return others.stream()
+                .filter(voter -> !view.isReachable(voter) || !view.hasCaughtUp(voter))
+                .findFirst()
+                .map(voter -> new Obstacle(
+                        voter + " is not healthy and up to date",
+                        "bring back " + voter + ". If its data is bad, too, " + RUNBOOK));
+    }
+
+    /** The data may not say which version has written it. */
+    private Optional<Obstacle> checkVersion(ClusterView view) {
+        String installed = observation
+                .dataDirectory()
+                .examination()
+                .trial()
+                .map(Trial::version)
+                .orElse("");
+        return view.servingAmong(view.voters().stream().map(view::stateOf).toList())
+                .map(peer -> Damage.isKnown(peer.clusterVersion()) ? peer.clusterVersion() : peer.version())
+                .filter(version -> flaw.kind() == Flaw.Kind.DAMAGED && Damage.isOtherVersion(installed, version))
+                .map(EtcdVersion::parse)
+                .findFirst()
+                .map(version -> new Obstacle(
+                        "etcd " + installed + " is installed, but the cluster has version " + version
+                                + ", which may be the real cause",
+                        "install etcd " + version + " on this node"));
+    }
+
+    private Optional<Obstacle> checkSetting(Member own) {
+        return policy.rebuilds()
+                ? Optional.empty()
+                : Optional.of(new Obstacle("membership.rebuild is off", "etcdctl member remove " + own.id()));
+    }
+
+    private Optional<Obstacle> checkLimit() {
+        int rebuilds = observation.dataDirectory().examination().rebuilds();
+        return rebuilds < MOST_REBUILDS
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "this node was already rebuilt " + rebuilds + " times within "
+                                + Examination.REBUILDS_COUNT_FOR.toDays()
+                                + " days, so its disk or memory may be faulty",
+                        "replace the instance: aws autoscaling terminate-instance-in-auto-scaling-group --instance-id "
+                                + observation.self().id() + " --no-should-decrement-desired-capacity"));
+    }
+
+    /** A node that could not join again does not leave. */
+    private Optional<Obstacle> checkReturn(ClusterView view) {
+        if (GroupAdmission.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
+            return Optional.of(new Obstacle("this instance is not in service", "wait for its replacement"));
+        }
+        boolean onlyCluster =
+                ClusterFinder.clustersOfTheGroup(observation).stream().allMatch(view.id()::equals)
+                        && observation.tag().stream().allMatch(tag -> tag.names(view.id()));
+        return onlyCluster
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "the group or its tag has another cluster", "correct that first; see etcd-aws doctor"));
+    }
+
+    /** The bad data stays on the disk. */
+    private Optional<Obstacle> checkSpace(ClusterView view) {
+        long needed = LOG_BYTES
+                + view.voters().stream()
+                        .mapToLong(voter -> view.databaseOf(voter).size())
+                        .max()
+                        .orElse(0);
+        return observation.dataDirectory().examination().freeBytes() >= needed
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "the disk has no space for a second copy of the data",
+                        "delete member.old-* in etcd's data directory, or enlarge the volume"));
+    }
+
+    /** A learner or a member that is down does not wait for this, because etcd lets no node join until it is removed. */
+    private Optional<Obstacle> checkOtherChanges(Member own, ClusterView view) {
+        if (own.learner() || !(view.stateOf(own) instanceof PeerState.Serving)) {
+            return Optional.empty();
+        }
+
+        boolean joins = !observation.expectedWithout(view.voters()).isEmpty();
+        boolean leaves = RootVolume.rebooting(observation).isPresent()
+                || view.votersExcept(own).stream()
+                        .flatMap(voter -> observation.instanceOf(voter).stream())
+                        .anyMatch(instance -> !instance.expected());
+        return joins || leaves
+                ? Optional.of(new Obstacle(
+                        "another node is joining or leaving",
+                        "wait for that node. If it is stuck, run etcd-aws doctor there"))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,459 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.lifecycle.TerminateHook;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterTag.PendingRestore;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/restore.md has the steps.
+ *
+ * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
+ */
+public final class Restoring {
+    /** During this time, a cluster without quorum may only be starting, or electing a leader. */
+    public static final Duration RECOVERY = Duration.ofSeconds(15);
+
+    /** Time for an operator to log in again, and to repeat a command that was interrupted. */
+    private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
+
+    private Restoring() {}
+
+    // What every node does while a snapshot is restored.
+
+    static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
+        Optional<ClusterTag> tag = observation.tag();
+        Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
+        if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
+            return Optional.empty();
+        }
+        FoundClusters old = findOld(tag.get(), observation);
+        if (old.serves() && !restore.get().replace()) {
+            return Optional.of(cancel(tag.get(), old, observation));
+        }
+        String cluster = tag.get().cluster();
+        if (observation.isSelf(restore.get().on())) {
+            String finished = "the restore on this node to finish";
+            String fix = "run etcd-aws snapshot restore again on this node if it was interrupted";
+            Reason here = reason("a snapshot is being restored on this node as cluster " + cluster, observation);
+            return Optional.of(
+                    policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
+                            ? TerminateHook.waitAndExtend(finished, fix, here, observation)
+                            : Wait.untilSafe(finished, fix, here));
+        }
+        Reason reason = reason(
+                "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
+                        + ", which replaces all data of this group",
+                observation);
+        return UnknownFormat.decide(found, observation)
+                .or(() -> OwnData.refuseDataWithoutLog(observation.dataDirectory()))
+                .or(() -> OwnData.refuseCopiedData(observation))
+                .or(() -> giveUpData(observation, policy, reason))
+                .or(() -> confirm(tag.get(), restore.get(), observation, reason));
+    }
+
+    /** The alarm CORRUPT does not make a cluster lost. A restored cluster may have that alarm, too, from its snapshot. */
+    private static FoundClusters findOld(ClusterTag tag, Observation observation) {
+        FoundClusters found = ClusterFinder.findApartFromAlarm(observation);
+        return found.serving().filter(tag::names).isPresent() ? observation.clusters() : found;
+    }
+
+    private static Decision cancel(ClusterTag tag, FoundClusters found, Observation observation) {
+        InstanceId restores = tag.restore().orElseThrow().on();
+        Optional<ClusterTag> before = cancelled(tag, found);
+        if (before.isPresent()) {
+            String why = "the restore on " + restores + " is cancelled, because cluster "
+                    + before.get().cluster() + " has quorum";
+            return new WriteTag(before.get(), reason(why, observation));
+        }
+        Reason reason = reason("another cluster serves, and " + restores + " may not be able to reach it", observation);
+        return Wait.untilSafe("the other cluster to stop", FoundClusters.FIX_FOR_SEVERAL, reason);
+    }
+
+    /**
+     * The tag without the restore if the cluster that it would replace still serves. An etcd that was started by
+     * mistake does not count.
+     */
+    private static Optional<ClusterTag> cancelled(ClusterTag tag, FoundClusters found) {
+        return found.serving()
+                .filter(serving -> tag.replaced().isEmpty() || tag.replaced().contains(serving.toString()))
+                .map(tag::served);
+    }
+
+    /** Whether the restored cluster serves, or this node has its data. */
+    private static boolean isRestored(ClusterTag tag, FoundClusters found, Observation observation) {
+        return found.serving().filter(tag::names).isPresent()
+                || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));
+    }
+
+    private static Optional<Decision> giveUpData(Observation observation, Policy policy, Reason reason) {
+        DataDirectory data = observation.dataDirectory();
+        if (data.isUnknown()) {
+            return Optional.of(Wait.untilSafe(
+                    "etcd's data directory to be known", "set etcd.data-dir to the directory that etcd uses", reason));
+        }
+        boolean etcdRuns = !(observation.ownEtcd() instanceof NotServing);
+        return data.holdsData() || etcdRuns
+                ? Optional.of(OldData.setAside(observation, policy, reason))
+                : Optional.empty();
+    }
+
+    private static Optional<Decision> confirm(
+            ClusterTag tag, PendingRestore restore, Observation observation, Reason reason) {
+        InstanceId self = observation.self().id();
+        if (!restore.fenced().contains(self)) {
+            return Optional.of(observation
+                    .tagRefusal()
+                    .<Decision>map(why -> new Refuse(Describe.toAllowTag(why), reason))
+                    .orElseGet(() -> new WriteTag(tag.withFenced(self, observation.group()), reason)));
+        }
+        if (observation.continuity().notice().filter(Notice::isCertain).isPresent()) {
+            return Optional.empty(); // It has nothing left to do here.
+        }
+        String restored = "cluster " + tag.cluster() + " to serve";
+        if (observation.group().mayReturn(restore.on())) {
+            return Optional.of(Wait.forOthers(restored, reason));
+        }
+        String fix = restore.on() + " is gone, so the restore cannot finish. Begin it again on this node:"
+                + " etcd-aws snapshot restore latest";
+        return Optional.of(Wait.untilSafe(restored, fix, reason));
+    }
+
+    private static Reason reason(String why, Observation observation) {
+        return Rule.RESTORE_SNAPSHOT.because(why, Describe.data(observation.dataDirectory()));
+    }
+
+    // What the restoring node does.
+
+    /** Why no restore may begin on this node, and the way out; empty if it may. */
+    public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
+        Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
+        boolean repeated =
+                underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
+        // The hook keeps such an instance until its member is replaced, and it may have the only copy of the latest
+        // data.
+        boolean held = observation.waitsAt(Transition.TERMINATING)
+                && observation.dataDirectory().holdsData()
+                && observation.group().desiredCapacity() > 0;
+        if (!observation.isExpected() && !held && !repeated) {
+            return Optional.of(refuse(
+                    "run the command on an instance that is in service",
+                    "this instance is leaving group " + observation.group().name() + ", or is not in it yet"));
+        }
+        Optional<PendingRestore> other =
+                underWay.filter(restore -> !repeated && observation.group().mayReturn(restore.on()));
+        if (other.isPresent()) {
+            InstanceId on = other.get().on();
+            return Optional.of(refuse(
+                    "let it finish, or run the command again on " + on
+                            + ". If that instance is lost, terminate it first",
+                    "another restore is under way on " + on));
+        }
+        FoundClusters found = observation.clusters();
+        List<String> outside = membersOutside(observation);
+        if (!outside.isEmpty()) {
+            return Optional.of(outsideTheGroup(outside));
+        }
+        return replace ? Optional.empty() : mayStillServe(found, observation);
+    }
+
+    private static Optional<Refuse> mayStillServe(FoundClusters found, Observation observation) {
+        if (found.serves()) {
+            return Optional.of(refuse(
+                    "nothing needs to be restored. To go back in time and lose all later writes, add --replace",
+                    "the group's cluster serves with quorum"));
+        }
+        if (ClusterFinder.findApartFromAlarm(observation).serves()) {
+            return Optional.of(refuse(
+                    "periodic mode rebuilds the member whose data differs, and ends the alarm; see etcd-aws doctor."
+                            + " To replace the cluster and lose all later writes, add --replace",
+                    "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving"));
+        }
+        Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
+                .filter(it -> it.mayBeQuorumOf(observation.group().expected().size()));
+        if (running.isPresent()) {
+            return Optional.of(refuse(UnreadableMembers.FIX, running.get().why()));
+        }
+        List<String> unclear = observation
+                .otherInstances()
+                .filter(instance -> instance.state() == InstanceState.RUNNING)
+                .filter(instance -> observation
+                        .etcdOn(instance)
+                        .filter(state -> state instanceof Silent || state instanceof Rejected)
+                        .isPresent())
+                .map(Describe::instance)
+                .toList();
+        if (unclear.size() < ClusterView.quorumOf(observation.group().expected().size())) {
+            return Optional.empty();
+        }
+        String why = "the old cluster may still be running, because most nodes do not answer or reject this node: "
+                + String.join(", ", unclear);
+        // A node that rejects this one does not hang, and may well serve.
+        return Optional.of(observation
+                .otherInstances()
+                .flatMap(instance -> observation.etcdOn(instance).filter(Rejected.class::isInstance).stream()
+                        .map(state -> instance.id() + " " + state.describe()))
+                .findFirst()
+                .map(rejection -> refuse(UnreadableMembers.FIX, why + ". " + rejection))
+                .orElseGet(() -> refuse(
+                        "wait until they have started, and check the network between them and this node. If they hang,"
+                                + " terminate them. To restore although their data will be lost, add --replace",
+                        why)));
+    }
+
+    /** Whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
+    public static boolean isLost(Duration waited) {
+        return waited.compareTo(RECOVERY) >= 0;
+    }
+
+    /** Old members that do not obey the group's tag, if they are a quorum. */
+    private static List<String> membersOutside(Observation observation) {
+        Optional<ClusterView> view = observation.clusters().view();
+        List<Member> voters = view.map(ClusterView::voters).orElse(List.of());
+        List<String> outside = voters.stream()
+                .filter(voter -> !Self.isHere(voter, observation))
+                .filter(voter -> observation.instanceOf(voter).isEmpty())
+                .filter(voter -> mayServe(
+                        view.orElseThrow().stateOf(voter),
+                        observation.sightings().get(voter.id())))
+                .map(Member::toString)
+                .toList();
+        return outside.size() >= ClusterView.quorumOf(voters.size()) ? outside : List.of();
+    }
+
+    private static boolean mayServe(PeerState state, @Nullable Sighting sighting) {
+        boolean answers = !ClusterFinder.isUnresponsive(state) && !state.equals(PeerState.Silent.NOT_ASKED);
+        boolean exists =
+                sighting != null && !sighting.state().terminal() && sighting.state() != InstanceState.NOT_FOUND;
+        return answers || exists;
+    }
+
+    /**
+     * Why no snapshot of that cluster may be restored: its old members may have been detached from the group, where they do not obey the
+     * group's tag. Empty if it may.
+     *
+     * @param members what answers where the snapshot's members were
+     */
+    public static Optional<Refuse> mayReplace(ClusterId old, Map<Address, PeerState> members, Observation observation) {
+        List<String> outside = answeringOutside(old, members, observation).stream()
+                .map(Address::toString)
+                .toList();
+        return outside.size() >= ClusterView.quorumOf(members.size())
+                ? Optional.of(outsideTheGroup(outside))
+                : Optional.empty();
+    }
+
+    /** Where members of that cluster answer, although AWS lists no instance of the group there. */
+    public static List<Address> answeringOutside(
+            ClusterId old, Map<Address, PeerState> members, Observation observation) {
+        return members.entrySet().stream()
+                .filter(member ->
+                        member.getValue().reportedCluster().filter(old::equals).isPresent())
+                .filter(member -> !(member.getKey().isName() && servesInGroup(member.getValue(), observation)))
+                .map(Map.Entry::getKey)
+                .filter(address -> observation.group().findAt(address).isEmpty())
+                .sorted(Comparator.comparing(Address::toString))
+                .toList();
+    }
+
+    /** A DNS name does not say which instance it is, but the member's id does. */
+    private static boolean servesInGroup(PeerState state, Observation observation) {
+        return state instanceof PeerState.Serving member
+                && observation.peers().entrySet().stream()
+                        .filter(peer ->
+                                observation.group().findAt(peer.getKey()).isPresent())
+                        .anyMatch(peer -> peer.getValue() instanceof PeerState.Serving it
+                                && it.cluster().equals(member.cluster())
+                                && it.self().equals(member.self()));
+    }
+
+    private static Refuse outsideTheGroup(List<String> members) {
+        return refuse(
+                "terminate their instances first, or stop their etcd and remove its data",
+                "old members that are not in the group could keep the old cluster running: "
+                        + String.join(", ", members));
+    }
+
+    private static Refuse refuse(String fix, String why) {
+        return new Refuse(fix, Rule.RESTORE_SNAPSHOT.because(why));
+    }
+
+    /** The tag that the group has or should have now. A node that cannot write it must not stop anything. */
+    public static Optional<ClusterTag> presentTag(Observation observation) {
+        return observation.tag().or(() -> observation.identity().map(own -> ClusterTag.of(own.cluster())));
+    }
+
+    /**
+     * The group's tag while this node restores that cluster. It replaces every cluster that is known here.
+     *
+     * @param replace whether the operator wants that although a cluster serves
+     */
+    public static ClusterTag tag(ClusterId restored, Observation observation, boolean replace) {
+        Optional<ClusterTag> before = observation.tag();
+        Stream<String> tagged =
+                before.stream().flatMap(tag -> Stream.concat(Stream.of(tag.cluster()), tag.replaced().stream()));
+        Stream<ClusterId> seen = Stream.concat(
+                observation.dataDirectory().cluster().stream(),
+                observation.group().clusters(observation.peers(), observation.self()).stream());
+        List<String> replaced =
+                Stream.concat(seen.map(ClusterId::toString), tagged).toList();
+        PendingRestore restore = new PendingRestore(observation.self().id(), List.of(), replace);
+        return new ClusterTag(restored.toString(), replaced, true, Optional.of(restore));
+    }
+
+    /** Whether the group's tag says that this node restores that cluster. */
+    private static boolean isUnderWayHere(ClusterId restored, Observation observation) {
+        return observation
+                .tag()
+                .filter(tag -> tag.names(restored))
+                .flatMap(ClusterTag::restore)
+                .filter(restore -> observation.isSelf(restore.on()))
+                .isPresent();
+    }
+
+    /**
+     * Whether an interrupted run has put that data in place, and the same command now finishes that run. Another node may have completed
+     * the group's tag since. Once the cluster has served for a while, the command means a new restore.
+     *
+     * @param placedAt when prepared data was moved, if this node's disk shows that
+     */
+    public static boolean isPlaced(ClusterId own, Optional<Instant> placedAt, Observation observation) {
+        if (!servesHere(own, observation) || placedAt.isEmpty()) {
+            return isUnderWayHere(own, observation);
+        }
+        return observation.tag().filter(tag -> tag.names(own)).isPresent()
+                && !observation.hasPassed(TIME_TO_FINISH, placedAt.get());
+    }
+
+    /** Whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */
+    public static boolean hasOldAlarm(ClusterId restored, Observation observation) {
+        return observation.ownEtcd() instanceof PeerState.Serving here
+                && here.cluster().equals(restored)
+                && (here.database().corrupt() || here.database().noSpace());
+    }
+
+    /** Whether this node's etcd serves that cluster with quorum. */
+    public static boolean servesHere(ClusterId restored, Observation observation) {
+        return observation.ownEtcd() instanceof PeerState.Serving here
+                && here.cluster().equals(restored)
+                && here.healthy();
+    }
+
+    /**
+     * Whether an interrupted restore may continue with the data that it has prepared. If the old data is still in place, its cluster may
+     * have accepted writes since then, so the restore begins again with all checks.
+     */
+    public static boolean mayResume(ClusterId prepared, Observation observation) {
+        return isUnderWayHere(prepared, observation)
+                && !observation.dataDirectory().holdsData();
+    }
+
+    /**
+     * Whether the restored cluster may start.
+     *
+     * @param instances those that prevent it
+     * @param before the group's tag without the restore, if the restore is cancelled
+     */
+    public record Start(Kind kind, List<String> instances, Optional<ClusterTag> before) {
+        private static final int CONFIRMED = 10;
+
+        public enum Kind {
+            /** No old data can start in the group any more. */
+            ALLOWED,
+            /** The same, but AWS has listed fewer instances than the group should have. */
+            ALLOWED_IF_CONFIRMED,
+            /** Some instances may still start the old cluster. */
+            MUST_WAIT,
+            /** The old cluster serves after all, and the operator did not want to replace it. */
+            CANCELLED,
+            /** The group's tag does not name the restored cluster: not yet, or not any more. */
+            UNTAGGED,
+            /** Another node restores, too, and tagged the group later. */
+            OVERTAKEN
+        }
+
+        private Start(Kind kind, List<String> instances) {
+            this(kind, instances, Optional.empty());
+        }
+
+        /** Whether it may start after so many equal answers in a row, a second apart. One answer may lack instances. */
+        public boolean isAllowedAfter(int answers) {
+            return kind == Kind.ALLOWED || (kind == Kind.ALLOWED_IF_CONFIRMED && answers >= CONFIRMED);
+        }
+    }
+
+    /**
+     * Decides whether the restored cluster may start: only if every other instance of the group has confirmed that it has no old data,
+     * or is terminated. Silence proves nothing, and neither does a stopped etcd or instance: both may come back with their data.
+     */
+    public static Start mayStart(ClusterId restored, Observation observation) {
+        Optional<ClusterTag> tag = observation.tag();
+        Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
+        if (restore.filter(it -> !observation.isSelf(it.on())).isPresent()) {
+            return new Start(Start.Kind.OVERTAKEN, List.of(restore.get().on().value()));
+        }
+        if (!isUnderWayHere(restored, observation)) {
+            return new Start(Start.Kind.UNTAGGED, List.of());
+        }
+        Optional<ClusterTag> before = cancelled(tag.get(), findOld(tag.get(), observation));
+        if (before.isPresent() && !restore.get().replace()) {
+            return new Start(Start.Kind.CANCELLED, List.of(), before);
+        }
+        List<String> open = observation
+                .otherInstances()
+                .filter(instance -> instance.state() != InstanceState.TERMINATED)
+                .filter(instance ->
+                        !restore.get().fenced().contains(instance.id()) || runsOther(restored, instance, observation))
+                .map(Describe::instance)
+                .toList();
+        Group group = observation.group();
+        Start.Kind allowed = group.expected().size() >= group.desiredInstances()
+                ? Start.Kind.ALLOWED
+                : Start.Kind.ALLOWED_IF_CONFIRMED;
+        return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
+    }
+
+    /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the tag. */
+    private static boolean runsOther(ClusterId restored, Instance instance, Observation observation) {
+        return observation
+                .etcdOn(instance)
+                .flatMap(PeerState::reportedCluster)
+                .filter(cluster -> !cluster.equals(restored))
+                .isPresent();
+    }
+}

@@ -1,0 +1,66 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+
+/**
+ * Delays the start of a member whose log ends before its database. It may have forgotten entries that it has acknowledged, and its vote could
+ * elect a leader that lacks them. That cannot happen once a quorum of other voters has all entries.
+ */
+final class ShortLog {
+    private static final String FIX =
+            "start etcd on the other nodes. If they cannot return, accept that the last writes may be lost,"
+                    + " and run on this node: etcd-aws snapshot restore latest";
+
+    private ShortLog() {}
+
+    static boolean isIn(DataDirectory data) {
+        return data.flaw().isPresent() && data.examination().shortLog();
+    }
+
+    /** Replaces a decision that would start etcd too early by a wait. Any other stays. */
+    static Decision insteadOfStart(Decision decision, Observation observation, Policy policy) {
+        DataDirectory data = observation.dataDirectory();
+        boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
+        if (!starts || policy.role() == Policy.Role.PROXY || !isIn(data)) {
+            return decision;
+        }
+        Flaw flaw = data.flaw().orElseThrow();
+        return othersHaveAllEntries(flaw, observation)
+                ? decision
+                : Decision.Wait.untilSafe(
+                        "the other members to have a quorum",
+                        FIX,
+                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw), Describe.ownData(data)));
+    }
+
+    private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {
+        return ClusterFinder.findApartFromAlarm(observation)
+                .withQuorum()
+                .filter(view -> view.id().equals(flaw.of().cluster())
+                        && view.hasUpToDateQuorumWithout(flaw.of().member()))
+                .isPresent();
+    }
+
+    static Condition condition(Flaw flaw, Observation observation) {
+        return othersHaveAllEntries(flaw, observation)
+                ? new Condition(
+                        Condition.Kind.BAD_DATA,
+                        "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
+                        "systemctl start etcd. If it keeps exiting with \"tocommit is out of range\": etcdctl member remove "
+                                + flaw.of().member())
+                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw), FIX);
+    }
+
+    private static String describeWait(Flaw flaw) {
+        return "the data on this node " + flaw
+                + ". etcd must not start with this log until the other members have a quorum, because its vote could lose acknowledged writes";
+    }
+}

@@ -1,0 +1,124 @@
+package io.etcdaws.membership.rules.comparison;
+
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Agreement.Verdict;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Witnesses;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a node has learned from the comparisons of its member (rule {@code compare-data}).
+ *
+ * @param witnesses the voters at the last verdict, see {@link Witnesses}
+ * @param outvoted how often in a row a majority had other data than this member
+ * @param differences how often in a row any members had different data
+ * @param condition the last difference, once it has been seen often enough
+ */
+public record Findings(
+        Agreement agreement, Set<MemberId> witnesses, int outvoted, int differences, Optional<Condition> condition) {
+    public static final Findings NONE = new Findings(Agreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
+
+    private static final int TIMES_FOR_PROOF = 3;
+
+    public Findings {
+        witnesses = Set.copyOf(witnesses);
+    }
+
+    /** The findings about this member. They begin again if it is another one than before, or if it is alone. */
+    public Findings about(Identity own, List<Member> voters) {
+        return agreement.of().filter(own::equals).isPresent() && voters.size() > 1
+                ? this
+                : beginningWith(new Witnesses(own, started(voters)));
+    }
+
+    /** The findings of a new process. Without the witnesses of the last one, it would trust members that have copied wrong data. */
+    public static Findings beginningWith(Witnesses known) {
+        Agreement unknown = new Agreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
+        return new Findings(unknown, known.voters(), 0, 0, Optional.empty());
+    }
+
+    /** What must outlive the process. */
+    public Optional<Witnesses> lasting() {
+        return agreement.of().map(own -> new Witnesses(own, witnesses));
+    }
+
+    /** Whether the last comparison has shown a difference that is not proven yet. */
+    boolean needsConfirmation() {
+        return differences > 0 && (differences < TIMES_FOR_PROOF || (outvoted > 0 && outvoted < TIMES_FOR_PROOF));
+    }
+
+    /** The findings after a comparison that began at this time. One that decides nothing keeps the verdict. */
+    public Findings after(Comparison comparison, Instant began) {
+        int seen = comparison.showsDifference() ? differences + 1 : 0;
+        Optional<Condition> found = comparison.condition().filter(it -> seen >= TIMES_FOR_PROOF);
+        Set<MemberId> voters = started(comparison.voters());
+        if (hasOwn(comparison.agreeing())) {
+            return new Findings(verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);
+        }
+        if (!hasOwn(comparison.differing())) {
+            return comparison.showsDifference() ? new Findings(agreement, witnesses, outvoted, seen, found) : this;
+        }
+        if (outvoted == 0 && !isIndependent(comparison)) {
+            Agreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
+            return new Findings(unknown, witnesses, 0, seen, found.map(it -> copiedMajority(comparison)));
+        }
+        Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;
+        return new Findings(verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
+    }
+
+    /** For the audit log, if these findings are the first that prove a difference. */
+    public Optional<Intervention> newProof(Findings before, ClusterView view) {
+        String why = "its data differed from that of a majority in " + TIMES_FOR_PROOF + " comparisons in a row";
+        return agreement
+                .of()
+                .filter(own ->
+                        agreement.isProvenToDiffer(own) && !before.agreement().isProvenToDiffer(own))
+                .flatMap(own -> view.find(own.member()))
+                .map(own -> new Intervention(
+                        "distrust",
+                        "distrust the data of " + own,
+                        view,
+                        new Reason(Rule.COMPARE_DATA, why, agreement.evidence())));
+    }
+
+    /** Whether the majority is one also without the members that have joined since the last verdict. */
+    private boolean isIndependent(Comparison comparison) {
+        long known = comparison.majority().stream()
+                .filter(member -> witnesses.contains(member.id()))
+                .count();
+        return known >= ClusterView.quorumOf(comparison.voters().size());
+    }
+
+    private static Condition copiedMajority(Comparison comparison) {
+        return Comparison.undecided("the data of " + Comparison.names(comparison.differing()) + " differs from that of "
+                + Comparison.names(comparison.majority()) + ", but a new member among them may have copied wrong data");
+    }
+
+    private Agreement verdict(Verdict verdict, Optional<Instant> agreedAt, Comparison comparison) {
+        return new Agreement(verdict, agreement.of(), agreedAt, comparison.evidence());
+    }
+
+    private boolean hasOwn(List<Member> members) {
+        return agreement.of().filter(own -> ids(members).contains(own.member())).isPresent();
+    }
+
+    /** A founder that has not started yet will copy the leader's data, like a new member. */
+    private static Set<MemberId> started(List<Member> voters) {
+        return ids(voters.stream().filter(Member::started).toList());
+    }
+
+    static Set<MemberId> ids(List<Member> members) {
+        return members.stream().map(Member::id).collect(Collectors.toSet());
+    }
+}

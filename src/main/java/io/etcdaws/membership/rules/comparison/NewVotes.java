@@ -1,0 +1,71 @@
+package io.etcdaws.membership.rules.comparison;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides when a node compares the members before it gives a vote. A new member copies the leader, so its vote could give wrong values a majority. */
+public final class NewVotes {
+
+    private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
+
+    /** A member delays its clients while it computes a hash. */
+    private static final int PAUSE_PER_EFFORT = 20;
+
+    private NewVotes() {}
+
+    /** Nobody can dispute the data of a single voter. */
+    public static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
+        VoteCheck last = seen.continuity().voteCheck();
+        return change.givesVote()
+                && view.voters().size() > 1
+                && !(last.isAbout(view) && seen.now().isBefore(last.repeatAt()));
+    }
+
+    /** Whether the round has missed so many voters that a comparison could not find a dispute. The cluster has quorum, so they run. */
+    public static boolean lacksWitnesses(ClusterView view) {
+        return view.voters().stream()
+                        .map(view::stateOf)
+                        .filter(it -> it instanceof PeerState.Serving || it.runsUnreadably())
+                        .count()
+                < ClusterView.quorumOf(view.voters().size());
+    }
+
+    /** The cluster, if it is time to see whether its dispute has ended. */
+    public static Optional<ClusterView> toCompareAgain(Observation seen) {
+        VoteCheck last = seen.continuity().voteCheck();
+        return last.disputed().isEmpty() || seen.now().isBefore(last.repeatAt())
+                ? Optional.empty()
+                : SeenCluster.withQuorum(seen).filter(last::isAbout);
+    }
+
+    public static boolean isDecidedBy(Comparison comparison) {
+        return comparison.showsDifference()
+                || (!comparison.majority().isEmpty()
+                        && comparison.unread().keySet().stream().allMatch(Member::voter));
+    }
+
+    /** Without hashes, no dispute begins and none ends. A learner without a hash is taken for a copy of disputed data. */
+    public static VoteCheck after(Comparison comparison, ClusterView view, Observation began, Instant ended) {
+        Set<MemberId> disputed = new HashSet<>(began.continuity().voteCheck().disputedIn(view));
+        if (comparison.showsDifference()) {
+            disputed.addAll(Findings.ids(view.members()));
+        }
+        disputed.removeAll(Findings.ids(comparison.agreeing()));
+        Duration effort = Duration.between(began.now(), ended);
+        return new VoteCheck(
+                Findings.ids(view.members()),
+                disputed,
+                ended.plus(SHORTEST_PAUSE).plus(effort.multipliedBy(PAUSE_PER_EFFORT)));
+    }
+}

@@ -1,0 +1,302 @@
+package io.etcdaws.membership.rules.decision;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+
+/**
+ * What this node does next, as plain data with its reason.
+ *
+ * <p>Code that treats the decisions differently uses a {@link Visitor}, so that it does not compile if a decision is forgotten.
+ */
+public sealed interface Decision {
+    /** The rule that decided, and why. */
+    Reason reason();
+
+    /** The decision in a few words, such as {@code remove i-0123456789abcdef0}. */
+    String summary();
+
+    /** Whether the decision changes something now, as most do. */
+    default Progress progress() {
+        return Progress.ACTS;
+    }
+
+    /** What an operator can do so that another decision follows; empty if nothing. */
+    default String fix() {
+        return "";
+    }
+
+    <R> R accept(Visitor<R> visitor);
+
+    /** Whether a decision changes something now. */
+    enum Progress {
+        ACTS,
+        WAITS,
+        REFUSES,
+        NOTHING_TO_DO
+    }
+
+    /** A method for each decision. */
+    interface Visitor<R> {
+        R on(WritePeersFile write);
+
+        R on(KeepPeersFile keep);
+
+        R on(SetAside aside);
+
+        R on(StopEtcd stop);
+
+        R on(ChangeMembership change);
+
+        R on(Converged converged);
+
+        R on(TransferLeadership move);
+
+        R on(WriteTag tag);
+
+        R on(CompleteLifecycle complete);
+
+        R on(HoldLifecycle hold);
+
+        R on(WaitForOtherNode left);
+
+        R on(Wait wait);
+
+        R on(Refuse refuse);
+    }
+
+    /** What ends a wait. */
+    enum Until {
+        /** Time: the same must be seen for a while. */
+        TIME_PASSES,
+        /** Others: AWS, other nodes or other members continue their work. */
+        OTHERS_ACT,
+        /** An operator may have to act. Continuing would risk data or quorum. */
+        SAFE
+    }
+
+    /** Write the peers file. Then etcd can start. */
+    record WritePeersFile(InitialCluster content, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "write the peers file with "
+                    + Describe.count(content.entries().size(), "member");
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Leave the peers file as it is. etcd can start. */
+    record KeepPeersFile(Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "keep the peers file";
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Rename this node's old data, then observe again. */
+    record SetAside(Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "set the old data on this node aside";
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Stop the etcd that runs here with data that it must not use. Its next start decides about the data. */
+    record StopEtcd(Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "stop the etcd on this node";
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Change the membership, unless the cluster has changed since {@code basis}. Then observe again. */
+    record ChangeMembership(MembershipChange change, ClusterView basis, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return change.toString();
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Nothing needs to change. The peers file should have this content for the next start of etcd. */
+    record Converged(InitialCluster content, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "no change needed";
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.NOTHING_TO_DO;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Transfer the leadership from this node's member to another voter. */
+    record TransferLeadership(Member to, ClusterView basis, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "transfer the leadership to " + to;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Record on the group which cluster it has. */
+    record WriteTag(ClusterTag tag, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "tag the group with cluster " + tag;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Complete the lifecycle action that holds this instance. */
+    record CompleteLifecycle(Transition transition, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return switch (transition) {
+                case LAUNCHING -> "report this instance as ready to the auto scaling group";
+                case TERMINATING -> "let the auto scaling group " + nextStepOfGroup();
+            };
+        }
+
+        private String nextStepOfGroup() {
+            return switch (reason.rule()) {
+                case ENTER_WARM_POOL -> "put this instance into its warm pool";
+                case REPLACE_ROOT_VOLUME -> "replace the root volume of this instance";
+                default -> "terminate this instance";
+            };
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Extend the lifecycle action that holds this instance. */
+    record HoldLifecycle(Transition transition, String waitingFor, String fix, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return switch (transition) {
+                case LAUNCHING -> "delay the launch of this instance and wait for " + waitingFor;
+                case TERMINATING -> "extend the terminate hook and wait for " + waitingFor;
+            };
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.WAITS;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** The membership must change, and it is the turn of the node of member {@code to}. */
+    record WaitForOtherNode(MembershipChange change, Member to, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "wait for " + to + " to " + change;
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.WAITS;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** Nothing can be done until {@code waitingFor} has happened; observe again. */
+    record Wait(String waitingFor, Until until, String fix, Reason reason) implements Decision {
+        public static Wait untilSafe(String waitingFor, String fix, Reason reason) {
+            return new Wait(waitingFor, Until.SAFE, fix, reason);
+        }
+
+        public static Wait forOthers(String waitingFor, Reason reason) {
+            return new Wait(waitingFor, Until.OTHERS_ACT, "", reason);
+        }
+
+        public static Wait forTime(String waitingFor, Reason reason) {
+            return new Wait(waitingFor, Until.TIME_PASSES, "", reason);
+        }
+
+        @Override
+        public String summary() {
+            return "wait for " + waitingFor;
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.WAITS;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /** To continue would risk data or quorum, and waiting does not help. */
+    record Refuse(String fix, Reason reason) implements Decision {
+        @Override
+        public String summary() {
+            return "stop and ask for an operator";
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.REFUSES;
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.etcdaws.membership.rules.lifecycle;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.Notice;
+import java.util.Optional;
+
+/** Whether the group allows this node to become a member. */
+public final class GroupAdmission {
+    private GroupAdmission() {}
+
+    /** Empty if it does. */
+    public static Optional<Decision> ofSelf(Observation observation, Rule rule) {
+        InstanceId id = observation.self().id();
+        Optional<Instance> self = observation.group().find(id);
+        String group = observation.group().name();
+        if (self.isEmpty()) {
+            return Optional.of(Wait.forOthers(
+                    "group " + group + " to list this instance",
+                    Rule.IDENTIFY_NODE.because("AWS does not list " + id + " in its group")));
+        }
+        Optional<Notice> notice = observation.continuity().notice().filter(Notice::isCertain);
+        String inPool = "this instance is in the warm pool of group " + group;
+        if (notice.isPresent()) {
+            String heard = notice.get().evidence();
+            return Optional.of(
+                    notice.get().kind() == Notice.Kind.WARM_POOL
+                            ? WarmPool.waitToLeave(rule.because(inPool, heard))
+                            : refusal(rule.because("this instance is terminating", heard)));
+        }
+        if (self.get().expected()) {
+            return Optional.empty();
+        }
+        String evidence = Describe.instance(self.get());
+        if (self.get().is(LifecycleState.Standing.WARM_POOL)) {
+            return Optional.of(WarmPool.waitToLeave(rule.because(inPool, evidence)));
+        }
+        return Optional.of(
+                refusal(rule.because("group " + group + " is terminating or detaching this instance", evidence)));
+    }
+
+    private static Refuse refusal(Reason reason) {
+        return new Refuse("wait for the replacement of this instance; it joins by itself", reason);
+    }
+}

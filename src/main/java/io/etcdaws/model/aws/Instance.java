@@ -1,0 +1,48 @@
+package io.etcdaws.model.aws;
+
+import io.etcdaws.model.aws.LifecycleState.Standing;
+import io.etcdaws.model.etcd.Address;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An EC2 instance.
+ *
+ * @param lifecycle its lifecycle state; empty if it is not in the group
+ * @param address the address of its etcd, on the primary network interface; empty until it has one
+ * @param aliases all its other addresses and DNS names
+ */
+public record Instance(
+        InstanceId id,
+        Optional<LifecycleState> lifecycle,
+        InstanceState state,
+        Optional<Address> address,
+        Set<Address> aliases,
+        String zone) {
+    public Instance {
+        aliases = Set.copyOf(aliases);
+    }
+
+    /** An instance that EC2 does not know. */
+    public static Instance notFound(InstanceId id) {
+        return new Instance(id, Optional.empty(), InstanceState.NOT_FOUND, Optional.empty(), Set.of(), "");
+    }
+
+    /** Whether the group expects it and it is not terminated. */
+    public boolean expected() {
+        return is(Standing.EXPECTED) && !state.terminal();
+    }
+
+    /** Whether the group is removing it and it still exists. */
+    public boolean isLeaving() {
+        return is(Standing.LEAVING) && !state.terminal();
+    }
+
+    public boolean is(Standing standing) {
+        return lifecycle.isPresent() && lifecycle.get().standing() == standing;
+    }
+
+    public boolean isAt(Address host) {
+        return address.filter(host::equals).isPresent() || aliases.contains(host);
+    }
+}

@@ -1,0 +1,24 @@
+package io.etcdaws.model.etcd;
+
+/**
+ * A member's database file.
+ *
+ * @param size in bytes, or 0 if unknown
+ * @param inUse how much of it holds data. etcd reuses the rest, but only a defragmentation makes the file smaller
+ * @param noSpace whether etcd refuses writes, because the database of some member has reached its quota
+ * @param corrupt whether etcd has found that the data of some member differs from that of the others
+ */
+public record Database(long size, long inUse, boolean noSpace, boolean corrupt) {
+    /** What etcd's v2 API reports. */
+    public static final Database UNKNOWN = new Database(0, 0, false, false);
+
+    /** The space that a defragmentation reclaims. */
+    public long free() {
+        return size - inUse;
+    }
+
+    /** A number that rises with each change of users and roles. Turning authentication on does not raise etcd's own, but turning it off does. */
+    public static long usersVersion(long authRevision, boolean requiresLogin) {
+        return 2 * authRevision + (requiresLogin ? 1 : 0);
+    }
+}

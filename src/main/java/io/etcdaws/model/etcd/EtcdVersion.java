@@ -1,0 +1,39 @@
+package io.etcdaws.model.etcd;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A version of etcd, without the patch level. */
+public record EtcdVersion(int major, int minor) {
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(?:\\.(\\d{1,9}))?(\\D.*)?");
+
+    /** Reads a version. Unreadable text counts as the oldest version. */
+    public static EtcdVersion parse(String text) {
+        Matcher matcher = FORM.matcher(text);
+        return matcher.matches()
+                ? new EtcdVersion(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)))
+                : new EtcdVersion(0, 0);
+    }
+
+    /** The patch level in a version such as 3.5.16; 0 if there is none. */
+    public static int patchOf(String text) {
+        Matcher matcher = FORM.matcher(text);
+        return matcher.matches() && matcher.group(3) != null ? Integer.parseInt(matcher.group(3)) : 0;
+    }
+
+    /** Whether a version such as 3.6.1 is newer than another one, with the patch level. */
+    public static boolean isNewer(String text, String than) {
+        EtcdVersion version = parse(text);
+        EtcdVersion other = parse(than);
+        return version.equals(other) ? patchOf(text) > patchOf(than) : version.atLeast(other.major, other.minor);
+    }
+
+    public boolean atLeast(int otherMajor, int otherMinor) {
+        return major > otherMajor || (major == otherMajor && minor >= otherMinor);
+    }
+
+    @Override
+    public String toString() {
+        return major + "." + minor;
+    }
+}

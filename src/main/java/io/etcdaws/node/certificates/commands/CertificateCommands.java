@@ -1,0 +1,62 @@
+package io.etcdaws.node.certificates.commands;
+
+import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.certificates.LocalEtcd;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Command;
+import io.etcdaws.platform.cli.CommandGroup;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Function;
+
+/** The group {@code certificates}, in the order of its help. */
+public final class CertificateCommands {
+    private CertificateCommands() {}
+
+    public static List<Command> all() {
+        return at(CertificateCommands::thisMachine);
+    }
+
+    static List<Command> at(Function<Session, TlsSite> sites) {
+        return List.of(
+                new CommandGroup(
+                        Usage.of("certificates", "Manage the certificates of a cluster and its clients.")
+                                .withDetails(
+                                        "Exit codes: 0 success, 1 failure, 2 wrong usage. If a restart of etcd fails, the exit code is that of etcd-aws restart-etcd.")),
+                new RefreshCommand(sites),
+                new RenewCommand(sites),
+                new RestartCommand(sites),
+                new RestrictCommand(sites),
+                new OfferCommand(sites),
+                new RotateCommand(sites),
+                new AuthorityCommand(),
+                new ClientCommand(sites),
+                new CheckCommand(sites));
+    }
+
+    private static TlsSite thisMachine(Session session) {
+        Machine machine = Machine.local(session.environment());
+        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), LocalEtcd.ENDPOINT);
+    }
+
+    /** Settings are read and actors are started only for a source in AWS. */
+    static Downloads downloads(Machine machine, Session session) {
+        return new Downloads(machine.programs(), session.environment(), () -> session.aws(session.settings()));
+    }
+
+    /** These commands have one exit code for all failures. */
+    static CommandFailed failed(IOException failure) {
+        return new CommandFailed(
+                ExitCode.FAILED,
+                failure instanceof AccessDeniedException
+                        ? "permission denied: " + failure.getMessage() + ". Run this as root"
+                        : String.valueOf(failure.getMessage()));
+    }
+}

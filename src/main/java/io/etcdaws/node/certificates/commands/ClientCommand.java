@@ -1,0 +1,58 @@
+package io.etcdaws.node.certificates.commands;
+
+import io.etcdaws.node.certificates.ClientIssue;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Prints a client's credentials. */
+final class ClientCommand extends CertificateChange<ClientIssue.Plan> {
+    private static final Option<String> AUTHORITY = Option.text(
+            "--authority",
+            "SOURCE",
+            "A file or secretsmanager:SECRET. On a member, the default is the cluster's authority.");
+
+    ClientCommand(Function<Session, TlsSite> sites) {
+        super(sites);
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "certificates client",
+                        "Print a certificate for a user of etcd, its key, the cluster's CA certificate and its tokens.")
+                .withDetails("The certificate is valid as long as the authority.")
+                .withArgument("NAME", "The user of etcd. The user client may read and write keys.")
+                .withOptions(AUTHORITY)
+                .withExample("certificates client client", "On a member, print the credentials for an application.");
+    }
+
+    @Override
+    public ClientIssue.Plan plan(Session session) throws IOException, Misuse {
+        String user = session.invocation()
+                .argument()
+                .orElseThrow(() -> new Misuse("certificates client needs the NAME of a user"));
+        if (!user.matches("[A-Za-z0-9._-]{1,64}")) {
+            throw new Misuse(
+                    "NAME must be up to 64 letters, digits, dots, hyphens and underscores, not '" + user + "'");
+        }
+        return new ClientIssue(site(session)).plan(user, session.invocation().value(AUTHORITY));
+    }
+
+    @Override
+    public Report describe(ClientIssue.Plan plan) {
+        return planned(plan.steps());
+    }
+
+    @Override
+    public Report apply(ClientIssue.Plan plan, Session session) throws IOException {
+        String content = new ClientIssue(site(session)).apply(plan).content();
+        return Report.of(content, Map.of("credentials", content));
+    }
+}

@@ -1,0 +1,39 @@
+package io.etcdaws.node.certificates.commands;
+
+import io.etcdaws.node.certificates.Offer;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.util.function.Function;
+
+/** Publishes a client certificate for proxies. */
+final class OfferCommand extends CertificateChange<Offer.Plan> {
+    OfferCommand(Function<Session, TlsSite> sites) {
+        super(sites);
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of("certificates offer", "Restrict clients, and then store a client certificate for proxies.")
+                .withDetails(
+                        "The certificate goes to the source that setup got with --tls-client. A current one stays.")
+                .withExample("certificates offer --dry-run", "Show whether the stored certificate is current.");
+    }
+
+    @Override
+    public Offer.Plan plan(Session session) throws IOException {
+        return new Offer(site(session)).plan();
+    }
+
+    @Override
+    public Report describe(Offer.Plan plan) {
+        return planned(plan.steps());
+    }
+
+    @Override
+    public Report apply(Offer.Plan plan, Session session) throws IOException {
+        return taken(new Offer(site(session)).apply(plan), session);
+    }
+}

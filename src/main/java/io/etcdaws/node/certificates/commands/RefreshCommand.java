@@ -1,0 +1,67 @@
+package io.etcdaws.node.certificates.commands;
+
+import com.google.gson.JsonElement;
+import io.etcdaws.node.certificates.RenewalPlan;
+import io.etcdaws.node.certificates.StepsTaken;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Runs the three commands of the hourly timer in one process. */
+final class RefreshCommand extends CertificateChange<RenewalPlan> {
+    private record Results(JsonElement renew, JsonElement restartEtcd, JsonElement offer) {}
+
+    private final RenewCommand renew = new RenewCommand(this::site);
+    private final RestartCommand restart = new RestartCommand(this::site);
+    private final OfferCommand offer = new OfferCommand(this::site);
+
+    RefreshCommand(Function<Session, TlsSite> sites) {
+        super(sites);
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "certificates refresh",
+                        "Run renew, restart-etcd and offer, until one fails. A timer does this every hour.")
+                .withExample("certificates refresh", "Apply a pass of a rotation on this node now.");
+    }
+
+    /** The other two commands make their plans when the files are renewed. */
+    @Override
+    public RenewalPlan plan(Session session) throws IOException {
+        return renew.plan(session);
+    }
+
+    @Override
+    public Report describe(RenewalPlan plan) {
+        List<String> steps = new ArrayList<>(plan.steps());
+        steps.add("restart etcd, if it does not use the current authority");
+        steps.add("restrict clients and store a client certificate for proxies, if that is still to do");
+        return planned(steps);
+    }
+
+    @Override
+    public Report apply(RenewalPlan plan, Session session) throws IOException {
+        Report renewed = renew.apply(plan, session);
+        renewed.text().lines().forEach(file -> session.say("replaced " + file));
+        List<String> done = new ArrayList<>(
+                renewed.text().lines().map(file -> "write " + file).toList());
+        boolean restarts = new StepsTaken(done).then(() -> restart.plan(session));
+        Report restarted = restart.restart(restarts, true, session);
+        if (restarted.exitCode() != ExitCode.DONE) {
+            return restarted;
+        }
+        if (restarts) {
+            done.add("restart etcd");
+        }
+        Report offered = new StepsTaken(done).then(() -> offer.apply(offer.plan(session), session));
+        return Report.of("", new Results(renewed.json(), restarted.json(), offered.json()));
+    }
+}

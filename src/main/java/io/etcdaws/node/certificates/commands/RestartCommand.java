@@ -1,0 +1,65 @@
+package io.etcdaws.node.certificates.commands;
+
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.TrustRestart;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Restarts etcd if it does not use the current authority yet. */
+final class RestartCommand extends CertificateChange<Boolean> {
+    private static final String STEP = "restart etcd, so that it uses the current authority";
+
+    RestartCommand(Function<Session, TlsSite> sites) {
+        super(sites);
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "certificates restart-etcd",
+                        "Restart etcd if it does not use the current authority yet, one node after another.")
+                .withExample("certificates restart-etcd --dry-run", "Show whether etcd must restart.");
+    }
+
+    @Override
+    public Boolean plan(Session session) throws IOException {
+        return new TrustRestart(site(session)).isNeeded();
+    }
+
+    @Override
+    public Report describe(Boolean needed) {
+        return planned(needed ? List.of(STEP) : List.of());
+    }
+
+    @Override
+    public Report apply(Boolean needed, Session session) throws IOException {
+        return restart(needed, false, session);
+    }
+
+    Report restart(boolean needed, boolean unlessPaused, Session session) throws IOException {
+        if (!needed) {
+            return taken(List.of(), session);
+        }
+        PrintStream errors = session.terminal().errors();
+        errors.println("etcd-aws: etcd must restart to use the current authority");
+        Programs.Result result = new TrustRestart(site(session)).apply(unlessPaused);
+        result.output().lines().forEach(session::say);
+        errors.print(result.errors());
+        if (result.succeeded()) {
+            return taken(List.of(STEP), session);
+        }
+        ExitCode code = Stream.of(ExitCode.values())
+                .filter(it -> it.code() == result.exitCode())
+                .findFirst()
+                .orElse(ExitCode.FAILED);
+        return Report.NOTHING.failing(code, "etcd-aws restart-etcd has failed: the reason is above");
+    }
+}

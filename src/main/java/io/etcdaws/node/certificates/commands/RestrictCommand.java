@@ -1,0 +1,41 @@
+package io.etcdaws.node.certificates.commands;
+
+import io.etcdaws.node.certificates.Restriction;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+
+/** Turns on etcd's authentication. */
+final class RestrictCommand extends CertificateChange<List<String>> {
+    RestrictCommand(Function<Session, TlsSite> sites) {
+        super(sites);
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "certificates restrict",
+                        "Turn on etcd's authentication, if it is off. Clients then only read and write keys.")
+                .withDetails("It runs after each start of etcd, and waits up to ten minutes for a quorum.")
+                .withExample("certificates restrict --dry-run", "Show whether clients are restricted.");
+    }
+
+    @Override
+    public List<String> plan(Session session) throws IOException {
+        return new Restriction(site(session)).plan();
+    }
+
+    @Override
+    public Report describe(List<String> steps) {
+        return planned(steps);
+    }
+
+    @Override
+    public Report apply(List<String> steps, Session session) throws IOException {
+        return taken(steps.isEmpty() ? steps : new Restriction(site(session)).apply(), session);
+    }
+}

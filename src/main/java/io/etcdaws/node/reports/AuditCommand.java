@@ -1,0 +1,128 @@
+package io.etcdaws.node.reports;
+
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.SharedFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Sends the audit lines to CloudWatch Logs, where they outlive the instance. Only this process needs the right to read the journal. */
+public final class AuditCommand implements Change<AuditCommand.Plan> {
+    /** Limits the memory. Further lines are sent while the journal is followed. */
+    private static final int MOST_PLANNED_LINES = 500;
+
+    private final Duration retryDelay;
+
+    /** The cursor is that of the last line that was sent, and the lines follow it. */
+    record Plan(
+            List<String> logGroups, SharedFile cursorFile, Optional<String> cursor, List<SystemdJournal.Line> lines) {}
+
+    private record Description(List<String> logGroups, List<String> lines) {}
+
+    public AuditCommand() {
+        this(Duration.ofMinutes(1));
+    }
+
+    AuditCommand(Duration retryDelay) {
+        this.retryDelay = retryDelay;
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of("audit", "Send each audit line to CloudWatch Logs at once. etcd-aws-audit.service runs this.")
+                .withDetails(
+                        "Follows the journal of etcd-aws and etcd. Writes to the stream \"audit\" of the log group"
+                                + " ETCD_AWS_AUDIT_LOG, and of AUDIT_LOG_COPY if that is set. Tries again every minute while AWS does not answer.",
+                        "Remembers the last line in STATE_DIRECTORY/audit.cursor (default: /var/lib/etcd-aws).",
+                        "Exit codes: 1 failure, 2 wrong usage.")
+                .withExample("audit --dry-run", "Show the lines that were not sent yet, and exit.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed {
+        UnitEnvironment environment = new UnitEnvironment(session.environment());
+        List<String> groups =
+                new ArrayList<>(List.of(environment.require("ETCD_AWS_AUDIT_LOG", "/etc/etcd-aws/audit.env")));
+        environment.find("AUDIT_LOG_COPY").ifPresent(groups::add);
+        SharedFile file = new SharedFile(
+                Path.of(environment.find("STATE_DIRECTORY").orElse("/var/lib/etcd-aws"), "audit.cursor"));
+        try {
+            Optional<String> cursor = file.read().map(String::strip).filter(text -> !text.isEmpty());
+            return new Plan(groups, file, cursor, readUnsent(session, cursor));
+        } catch (IOException e) {
+            throw failed(file, e);
+        }
+    }
+
+    private static List<SystemdJournal.Line> readUnsent(Session session, Optional<String> cursor) throws IOException {
+        List<SystemdJournal.Line> lines = new ArrayList<>();
+        try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, false)) {
+            for (var line = journal.next();
+                    line.isPresent() && lines.size() < MOST_PLANNED_LINES;
+                    line = journal.next()) {
+                lines.add(line.get());
+            }
+        }
+        return lines;
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        List<String> messages =
+                plan.lines().stream().map(SystemdJournal.Line::message).toList();
+        List<String> text = new ArrayList<>(messages);
+        text.add(
+                0,
+                messages.isEmpty()
+                        ? "no audit line waits to be sent"
+                        : "would send to " + String.join(" and ", plan.logGroups()) + ":");
+        if (messages.size() == MOST_PLANNED_LINES) {
+            text.add("only the first " + MOST_PLANNED_LINES + " lines are shown");
+        }
+        return Report.of(text, new Description(plan.logGroups(), messages));
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws CommandFailed {
+        AwsClients aws = session.aws(new UnitEnvironment(session.environment()).awsSettings());
+        AuditSender sender = new AuditSender(
+                aws,
+                plan.logGroups(),
+                plan.cursorFile(),
+                retryDelay,
+                session.terminal().errors());
+        Optional<String> cursor = plan.cursor();
+        try {
+            for (SystemdJournal.Line line : plan.lines()) {
+                sender.send(line);
+                cursor = Optional.of(line.cursor());
+            }
+            try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, true)) {
+                for (var line = journal.next(); line.isPresent(); line = journal.next()) {
+                    sender.send(line.get());
+                }
+            }
+        } catch (IOException e) {
+            throw failed(plan.cursorFile(), e);
+        }
+        return Report.NOTHING;
+    }
+
+    private static CommandFailed failed(SharedFile cursorFile, IOException failure) {
+        return new CommandFailed(
+                ExitCode.FAILED,
+                "cannot send the audit lines: " + FileErrors.reason(failure)
+                        + ". This user must be allowed to read the journal and to write " + cursorFile.path()
+                        + ". If that file is damaged, delete it: all lines are then sent again");
+    }
+}

@@ -1,0 +1,185 @@
+package io.etcdaws.node.reports;
+
+import io.etcdaws.node.rules.reports.Endpoints;
+import io.etcdaws.node.rules.reports.EndpointsFormat;
+import io.etcdaws.node.rules.reports.ListedMembers;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SharedFile;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Prints or writes the client endpoints of the cluster. */
+public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
+    private static final String PEERS_FILE = "/etc/sysconfig/etcd-peers";
+
+    private static final Option<EndpointsFormat> FORMAT = Option.of(
+                    "--format",
+                    "FORMAT",
+                    EndpointsFormat::parse,
+                    "plain (default): one URL per line. etcdctl: export ETCDCTL_ENDPOINTS=... kube-apiserver: --etcd-servers=..."
+                            + " env: both, and the addresses for an etcd gateway, as an EnvironmentFile of systemd.")
+            .repeatable();
+    private static final Option<String> FILE = Option.text(
+                    "--file", "FILE", "The peers file (default: " + PEERS_FILE + ").")
+            .repeatable();
+    private static final Option<String> GROUP = Option.text(
+                    "--group",
+                    "NAME",
+                    "Use the instances of this auto scaling group that are in service. Requires the AWS CLI.")
+            .repeatable();
+    private static final Option<String> SCHEME = Option.of(
+                    "--scheme",
+                    "SCHEME",
+                    matching("(?i)(https?)?", "http or https").andThen(it -> it.toLowerCase(Locale.ROOT)),
+                    "The client scheme, http or https (default: that of the peers file; http for a group).")
+            .repeatable();
+    private static final Option<String> PORT = Option.of(
+                    "--port", "PORT", matching("[0-9]+", "a number"), "The client port (default: 2379).")
+            .repeatable();
+    private static final Option<String> WRITE = Option.text(
+                    "--write", "FILE", "Write to this file, if its content would change.")
+            .repeatable();
+
+    /** Without a target, the text is printed. */
+    record Plan(List<String> urls, String text, Optional<SharedFile> target, boolean changesFile) {}
+
+    private record Description(
+            List<String> endpoints, @Nullable String file, boolean changesFile) {}
+
+    private static Function<String, String> matching(String pattern, String allowed) {
+        return text -> {
+            if (!text.matches(pattern)) {
+                throw new IllegalArgumentException("must be " + allowed + ", not '" + text + "'");
+            }
+            return text;
+        };
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "endpoints",
+                        "Print the client endpoints of the cluster, from the peers file or from an auto scaling group.")
+                .withDetails("Exit codes: 0 success, 1 no endpoints found or written, 2 wrong usage.")
+                .withOptions(FORMAT, FILE, GROUP, SCHEME, PORT, WRITE)
+                .withExample("endpoints --format etcdctl", "Print a line for eval that points etcdctl at the members.")
+                .withExample("endpoints --group etcd --scheme https", "List the members from another machine.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed {
+        Endpoints endpoints = find(session);
+        String text =
+                session.invocation().value(FORMAT).orElse(EndpointsFormat.PLAIN).render(endpoints);
+        Optional<SharedFile> target = given(session, WRITE).map(Path::of).map(SharedFile::new);
+        return new Plan(endpoints.urls(), text, target, target.isPresent() && !contains(target.get(), text));
+    }
+
+    /** An empty value counts as none. */
+    private static Optional<String> given(Session session, Option<String> option) {
+        return session.invocation().value(option).filter(value -> !value.isEmpty());
+    }
+
+    private static Endpoints find(Session session) throws CommandFailed {
+        Optional<String> group = given(session, GROUP);
+        String file = session.invocation().value(FILE).orElse(PEERS_FILE);
+        List<Endpoints.Host> hosts = group.isPresent() ? inGroup(session, group.get()) : inFile(session, file);
+        try {
+            return Endpoints.of(
+                    hosts, given(session, SCHEME), given(session, PORT).orElse("2379"));
+        } catch (IllegalArgumentException e) {
+            throw failed(e.getMessage() + ". Check " + group.orElse(file));
+        }
+    }
+
+    private static List<Endpoints.Host> inGroup(Session session, String group) throws CommandFailed {
+        try {
+            List<String> addresses = new GroupAddresses(session.environment()).of(group);
+            if (addresses.isEmpty()) {
+                throw failed("group " + group
+                        + " has no instance in service with an IPv4 address. Check its name and the region");
+            }
+            return addresses.stream()
+                    .map(address -> new Endpoints.Host("http", address))
+                    .toList();
+        } catch (IOException e) {
+            throw failed("cannot read the group " + group + " with the AWS CLI: " + FileErrors.reason(e));
+        }
+    }
+
+    private static List<Endpoints.Host> inFile(Session session, String file) throws CommandFailed {
+        ListedMembers members;
+        try {
+            members = ListedMembers.in(LimitedFile.readText(Path.of(file), LimitedFile.MIB));
+        } catch (NoSuchFileException e) {
+            throw failed("found no peers file at " + file + ". Has etcd-aws run here?");
+        } catch (IOException e) {
+            throw failed("cannot read the peers file " + file + ": " + FileErrors.reason(e));
+        }
+        for (String entry : members.skipped()) {
+            session.terminal()
+                    .errors()
+                    .println("etcd-aws: skipping " + Endpoints.show(entry) + " in " + file
+                            + ": it is not NAME=http://HOST:PORT");
+        }
+        if (members.hosts().isEmpty()) {
+            throw failed("no members in " + file
+                    + ". It needs a line ETCD_INITIAL_CLUSTER=..., as in the formats systemd, docker and export");
+        }
+        return members.hosts();
+    }
+
+    private static boolean contains(SharedFile file, String text) {
+        try {
+            return file.read().equals(Optional.of(text));
+        } catch (IOException e) {
+            return false; // It may still be possible to replace it.
+        }
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        String text = plan.target()
+                .map(file -> plan.changesFile()
+                        ? "would write to " + file.path() + ":\n" + plan.text()
+                        : file.path() + " is up to date")
+                .orElse(plan.text());
+        return report(text, plan);
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws CommandFailed {
+        if (plan.changesFile()) {
+            SharedFile file = plan.target().orElseThrow();
+            try {
+                file.replace(plan.text());
+            } catch (IOException e) {
+                throw failed("cannot write " + file.path() + ": " + FileErrors.reason(e));
+            }
+        }
+        return report(plan.target().isPresent() ? "" : plan.text(), plan);
+    }
+
+    private static Report report(String text, Plan plan) {
+        String file = plan.target().map(it -> it.path().toString()).orElse(null);
+        return Report.of(text, new Description(plan.urls(), file, plan.changesFile()));
+    }
+
+    private static CommandFailed failed(String why) {
+        return new CommandFailed(ExitCode.FAILED, why);
+    }
+}

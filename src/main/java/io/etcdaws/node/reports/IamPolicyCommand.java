@@ -1,0 +1,153 @@
+package io.etcdaws.node.reports;
+
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.etcdaws.node.rules.reports.Permissions;
+import io.etcdaws.node.rules.reports.Statement;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Query;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.SnapshotLocations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Prints the least-privilege IAM policy for a task. */
+public final class IamPolicyCommand implements Query {
+    private static final Option<String> GROUP = Option.text(
+                    "--group", "NAME", "The auto scaling group, or the stack for install (default: all).")
+            .repeatable();
+    private static final Option<String> WITHOUT = Option.of(
+                    "--without",
+                    "tag|hooks",
+                    IamPolicyCommand::parseWithout,
+                    "tag: without the permission to tag the group; then set the tag yourself. hooks: for a group without lifecycle hooks.")
+            .repeatable();
+    private static final Option<String> REGION = Option.text(
+                    "--region", "REGION", "The region in the ARNs (default: all).")
+            .repeatable();
+    private static final Option<String> ACCOUNT = Option.text(
+                    "--account", "ID", "The account in the ARNs (default: all).")
+            .repeatable();
+    private static final Option<String> PARTITION = Option.text(
+                    "--partition", "NAME", "The partition in the ARNs (default: aws).")
+            .repeatable();
+    private static final Option<String> BUCKET = Option.of(
+                    "--bucket", "BUCKET[/PREFIX]", IamPolicyCommand::parseBucket, "Where the snapshots are.")
+            .repeatable();
+    private static final Option<String> KMS_KEY = Option.of(
+                    "--kms-key",
+                    "ARN",
+                    IamPolicyCommand::parseKey,
+                    "The KMS key that encrypts the bucket of the snapshots.")
+            .repeatable();
+
+    private static String parseWithout(String text) {
+        return switch (text) {
+            case "tag", "mark" -> "tag"; // mark is its name in commit eee2aa00.
+            case "hooks" -> text;
+            default -> throw new IllegalArgumentException("must be tag or hooks, not '" + text + "'");
+        };
+    }
+
+    /** A name may have wildcards and the variables of a template, which no location has. */
+    private static String parseBucket(String text) {
+        String name = SnapshotLocations.parse(text)
+                .filter(it -> it.getScheme().equals("s3"))
+                .map(it -> it.getAuthority() + it.getPath())
+                .orElse(text.replaceFirst("(?i)^s3://", ""));
+        if (name.startsWith("/") || SnapshotLocations.isUrl(name)) {
+            throw new IllegalArgumentException("must be BUCKET/PREFIX or s3://BUCKET/PREFIX, not '" + text + "'");
+        }
+        return name;
+    }
+
+    /** IAM ignores an alias or a bare id as the resource. */
+    private static String parseKey(String text) {
+        if (!text.matches("arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+")) {
+            throw new IllegalArgumentException("must be the ARN of a key, not of an alias");
+        }
+        return text;
+    }
+
+    @Override
+    public Usage usage() {
+        return Usage.of("iam-policy", "Print the IAM policy that a node needs for a task.")
+                .withDetails(
+                        "member: for periodic mode, which reads the group, completes its lifecycle hooks and tags it.",
+                        "once: for one-shot mode, which reads the group.",
+                        "proxy: for a machine that is not a member.",
+                        "install: for etcd-aws setup --signal. Add s3:GetObject and your secrets yourself.",
+                        "metrics: for etcd-aws setup --metrics.",
+                        "audit: for etcd-aws setup --audit-log /etcd-aws/NAME, with the same NAME as --group, and for a copy below that name.",
+                        "snapshots: for snapshots in the bucket that --bucket names.")
+                .withArgument("TASK", "member (default), once, proxy, install, metrics, audit or snapshots.")
+                .withOptions(GROUP, WITHOUT, REGION, ACCOUNT, PARTITION, BUCKET, KMS_KEY)
+                .withExample(
+                        "iam-policy member --group etcd", "Print a --policy-document for aws iam put-role-policy.");
+    }
+
+    @Override
+    public Report run(Session session) throws Misuse {
+        String statements = statements(session.invocation()).stream()
+                .map(IamPolicyCommand::render)
+                .collect(Collectors.joining(",\n"));
+        String policy = "{\n  \"Version\": \"2012-10-17\",\n  \"Statement\": [\n" + statements + "\n  ]\n}\n";
+        return Report.of(policy, JsonParser.parseString(policy));
+    }
+
+    private static List<Statement> statements(Invocation given) throws Misuse {
+        String task = given.argument().orElse("member");
+        if (given.has(KMS_KEY) && !task.equals("snapshots")) {
+            throw new Misuse("--kms-key is only for snapshots");
+        }
+        Permissions permissions = new Permissions(
+                given.value(PARTITION).orElse("aws"),
+                given.value(REGION).orElse("*"),
+                given.value(ACCOUNT).orElse("*"),
+                given.value(GROUP).orElse("*"));
+        List<String> without = given.given().stream()
+                .filter(it -> it.name().equals(WITHOUT.name()))
+                .map(it -> parseWithout(it.value()))
+                .toList();
+        return switch (task) {
+            case "member" -> permissions.member(!without.contains("hooks"), !without.contains("tag"));
+            case "once" -> permissions.once();
+            case "proxy" -> permissions.proxy();
+            case "install" -> permissions.install();
+            case "metrics" -> permissions.metrics();
+            case "audit" -> permissions.audit();
+            case "snapshots" ->
+                permissions.snapshots(
+                        given.value(BUCKET)
+                                .filter(name -> !name.isEmpty())
+                                .orElseThrow(() -> new Misuse("snapshots requires --bucket")),
+                        given.value(KMS_KEY));
+            default -> throw new Misuse("unknown task '" + task + "'");
+        };
+    }
+
+    /** One line for each key, so that a policy fits on a screen. */
+    private static String render(Statement statement) {
+        List<String> resources = statement.resources();
+        List<String> keys = new ArrayList<>(List.of(
+                "\"Sid\": " + quote(statement.sid()),
+                "\"Effect\": \"Allow\"",
+                "\"Action\": " + array(statement.actions()),
+                "\"Resource\": " + (resources.size() == 1 ? quote(resources.get(0)) : array(resources))));
+        statement.condition().ifPresent(condition -> keys.add("\"Condition\": " + condition));
+        return "    {\n      " + String.join(",\n      ", keys) + "\n    }";
+    }
+
+    private static String array(List<String> texts) {
+        return texts.stream().map(IamPolicyCommand::quote).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    private static String quote(String text) {
+        return new JsonPrimitive(text).toString();
+    }
+}

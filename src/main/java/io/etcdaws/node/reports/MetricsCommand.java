@@ -1,0 +1,96 @@
+package io.etcdaws.node.reports;
+
+import io.etcdaws.node.rules.reports.AlarmMetrics;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.CloudWatchMetrics;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.http.DirectHttp;
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Sends the metrics for the alarms to CloudWatch. It is a process of its own, so that it also reports a dead periodic mode. */
+public final class MetricsCommand implements Change<MetricsCommand.Plan> {
+    private static final Option<Boolean> PRINT = Option.flag("--print", "Print the metrics instead of sending them.");
+
+    record Plan(String group, Map<String, Long> metrics) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "metrics",
+                        "Send the metrics for the alarms to CloudWatch. etcd-aws-metrics.timer runs this every minute.")
+                .withDetails(
+                        "Asks periodic mode (ETCD_AWS_MANAGEMENT_ADDRESS, default 127.0.0.1:2378) and etcd"
+                                + " (ETCD_LISTEN_METRICS_URLS, default http://127.0.0.1:2381). The namespace is etcd-aws, and the"
+                                + " dimension Group is ETCD_AWS_GROUP_NAME.",
+                        "Ready, HasLeader, Converged and BackedUp are 0 or 1. With TLS, CertificateDays is the days until the"
+                                + " first certificate expires. DatabaseUsed is the part of etcd's quota that its database has used, in percent.",
+                        "Exit codes: 0 success, 1 failure, 2 wrong usage.")
+                .withOptions(PRINT)
+                .withExample("metrics --print", "Show what the alarms see of this node.");
+    }
+
+    /** Unlike a dry run, {@code --print} needs no group, and prints only the metrics. */
+    @Override
+    public Report run(Session session) throws Exception {
+        if (!session.invocation().has(PRINT)) {
+            return Change.super.run(session);
+        }
+        Map<String, Long> metrics = measure(new UnitEnvironment(session.environment()));
+        return Report.of(lines(metrics), Map.of("metrics", metrics));
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed {
+        UnitEnvironment environment = new UnitEnvironment(session.environment());
+        return new Plan(environment.require("ETCD_AWS_GROUP_NAME", "/etc/etcd-aws/metrics.env"), measure(environment));
+    }
+
+    private static Map<String, Long> measure(UnitEnvironment environment) {
+        String management =
+                "http://" + environment.find("ETCD_AWS_MANAGEMENT_ADDRESS").orElse("127.0.0.1:2378");
+        String etcd = environment
+                .find("ETCD_LISTEN_METRICS_URLS")
+                .orElse("http://127.0.0.1:2381")
+                .split(",", 2)[0];
+        var ready = DirectHttp.fetch(management + "/health/ready");
+        var ofEtcdAws = DirectHttp.fetch(management + "/metrics");
+        var ofEtcd = DirectHttp.fetch(etcd + "/metrics");
+        return AlarmMetrics.of(
+                ready.join().isPresent(),
+                ofEtcdAws.join().orElse(""),
+                ofEtcd.join().orElse(""),
+                Instant.now());
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return Report.of("would send for the group " + plan.group() + ":\n" + lines(plan.metrics()), plan);
+    }
+
+    private static String lines(Map<String, Long> metrics) {
+        return metrics.entrySet().stream()
+                .map(it -> it.getKey() + " " + it.getValue() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws CommandFailed {
+        try {
+            CloudWatchMetrics.put(
+                    session.aws(new UnitEnvironment(session.environment()).awsSettings()),
+                    plan.group(),
+                    plan.metrics());
+        } catch (AwsFailure e) {
+            throw new CommandFailed(ExitCode.FAILED, e.getMessage());
+        }
+        return Report.of("", plan);
+    }
+}

@@ -1,0 +1,98 @@
+package io.etcdaws.node.rules.reports;
+
+import static io.etcdaws.node.rules.reports.Statement.allow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The least that a node must be allowed for each task. The templates have the same policies.
+ *
+ * @param group the name of the auto scaling group or of the stack. Like the region and the account, it may be {@code *}
+ */
+public record Permissions(String partition, String region, String account, String group) {
+    private static final String ALL = "*";
+
+    public List<Statement> member(boolean completesHooks, boolean tagsGroup) {
+        String groupArn = arn("autoscaling", "autoScalingGroup:*:autoScalingGroupName/" + group);
+        List<Statement> statements = new ArrayList<>(once());
+        if (completesHooks) {
+            statements.add(allow("SeeTheHooks", ALL, "autoscaling:DescribeLifecycleHooks"));
+            statements.add(allow(
+                    "CompleteHooks",
+                    groupArn,
+                    "autoscaling:CompleteLifecycleAction",
+                    "autoscaling:RecordLifecycleActionHeartbeat"));
+        }
+        if (tagsGroup) {
+            statements.add(allow("TagTheGroup", groupArn, "autoscaling:CreateOrUpdateTags")
+                    .onlyIf("{\"ForAllValues:StringEquals\": {\"aws:TagKeys\": "
+                            + "[\"etcd-aws:cluster-id\", \"etcd-aws:pause\", \"etcd-aws:pause-seen\"]},"
+                            + " \"Null\": {\"aws:TagKeys\": \"false\"}}"));
+        }
+        return List.copyOf(statements);
+    }
+
+    public List<Statement> once() {
+        return List.of(allow(
+                "SeeTheGroup",
+                ALL,
+                "autoscaling:DescribeAutoScalingInstances",
+                "autoscaling:DescribeAutoScalingGroups",
+                "ec2:DescribeInstances"));
+    }
+
+    public List<Statement> proxy() {
+        return List.of(allow("SeeTheGroup", ALL, "autoscaling:DescribeAutoScalingGroups", "ec2:DescribeInstances"));
+    }
+
+    public List<Statement> install() {
+        return List.of(
+                allow("TellTheStack", arn("cloudformation", "stack/" + group + "/*"), "cloudformation:SignalResource"));
+    }
+
+    public List<Statement> metrics() {
+        return List.of(allow("SendMetrics", ALL, "cloudwatch:PutMetricData")
+                .onlyIf("{\"StringEquals\": {\"cloudwatch:namespace\": \"etcd-aws\"}}"));
+    }
+
+    public List<Statement> audit() {
+        String log = arn("logs", "log-group:/etcd-aws/" + group);
+        return List.of(
+                allow("SendAuditLines", log + ":log-stream:audit", "logs:PutLogEvents"),
+                new Statement(
+                        "SendFailuresAndCopies",
+                        List.of("logs:CreateLogStream", "logs:PutLogEvents"),
+                        List.of(log + ":log-stream:setup/*", log + "/*:log-stream:*"),
+                        Optional.empty()));
+    }
+
+    /** The location is a bucket with an optional prefix. */
+    public List<Statement> snapshots(String location, Optional<String> kmsKeyArn) {
+        String path = location.replaceAll("/+$", "");
+        String s3 = "arn:" + partition + ":s3:::";
+        List<Statement> statements = new ArrayList<>();
+        statements.add(allow(
+                "ListSnapshots",
+                s3 + path.split("/", 2)[0],
+                "s3:ListBucket",
+                "s3:ListBucketVersions",
+                "s3:GetBucketVersioning"));
+        statements.add(allow(
+                "KeepSnapshots",
+                s3 + path + "/*",
+                "s3:GetObject",
+                "s3:GetObjectVersion",
+                "s3:PutObject",
+                "s3:DeleteObject",
+                "s3:AbortMultipartUpload"));
+        kmsKeyArn.ifPresent(
+                key -> statements.add(allow("EncryptSnapshots", key, "kms:GenerateDataKey", "kms:Decrypt")));
+        return List.copyOf(statements);
+    }
+
+    private String arn(String service, String resource) {
+        return String.join(":", "arn", partition, service, region, account, resource);
+    }
+}

@@ -1,0 +1,82 @@
+package io.etcdaws.node.rules.setup;
+
+import io.etcdaws.model.InstanceNote;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which disk may be formatted. A disk is blank if it has no signature (such as a file system or partition table), and reads like a
+ * new volume: each block is all zeros, or random.
+ */
+public final class Disks {
+    public static final int BLOCK_BYTES = 4096;
+
+    /** A damaged file system has other blocks, such as ext4's spare superblock at 128 MiB. */
+    public static final int BLOCKS_TO_READ = 132 * 256;
+
+    private static final int FEWEST_BLOCKS = 256;
+    private static final int BLKID_FOUND_NOTHING = 2;
+    private static final int ZERO_DIGITS_NEVER_RANDOM = 32;
+
+    /** A line of lsblk. The parent is empty for a whole disk. */
+    public record Device(String path, String type, boolean readOnly, String parent, boolean mounted, String model) {}
+
+    private Disks() {}
+
+    /** The disks that {@code auto} looks at. Instance stores lose their data when the instance stops. */
+    public static List<String> unused(List<Device> devices) {
+        return devices.stream()
+                .filter(device -> device.type().equals("disk") && !device.readOnly() && !device.mounted())
+                .filter(device -> !device.model().matches(".*Instance.*Storage.*"))
+                .map(Device::path)
+                .filter(disk -> devices.stream().noneMatch(part -> part.parent().equals(disk)))
+                .toList();
+    }
+
+    /**
+     * Whether a disk is blank.
+     *
+     * @param blkidExitCode 8 means several signatures, and 4 an error
+     * @param newBlocks how many blocks at its start look new
+     * @param otherContent whether the next block does not, or cannot be read
+     */
+    public static boolean isBlank(int blkidExitCode, int newBlocks, boolean otherContent) {
+        return blkidExitCode == BLKID_FOUND_NOTHING && !otherContent && newBlocks >= FEWEST_BLOCKS;
+    }
+
+    /**
+     * A random block has the hexadecimal digits 00 and FF, and never 32 zeros in a row. Digits count instead of bytes, because one
+     * random disk in 130 has a block without the byte 00 or FF.
+     */
+    public static boolean looksNew(byte[] block) {
+        int zeros = 0;
+        int mostZeros = 0;
+        boolean hasOnes = false;
+        int previous = 0;
+        for (int i = 0; i < 2 * block.length; i++) {
+            int digit = (i % 2 == 0 ? block[i / 2] >> 4 : block[i / 2]) & 0xF;
+            zeros = digit == 0 ? zeros + 1 : 0;
+            mostZeros = Math.max(mostZeros, zeros);
+            hasOnes |= digit == 0xF && previous == 0xF;
+            previous = digit;
+        }
+        return mostZeros == 2 * block.length || (hasOnes && mostZeros >= 2 && mostZeros < ZERO_DIGITS_NEVER_RANDOM);
+    }
+
+    /**
+     * Why a disk must not be mounted over the data directory.
+     *
+     * @param entries the names in that directory
+     */
+    public static Optional<String> whyHidesData(String device, boolean blank, List<String> entries, boolean etcdRuns) {
+        if (!etcdRuns && entries.stream().allMatch(name -> name.matches("\\..*|lost\\+found|" + InstanceNote.FILE))) {
+            return Optional.empty();
+        }
+        String steps = blank
+                ? "To move it, on one node at a time: systemctl stop etcd-aws etcd; mv DATA DATA.old; this command with"
+                        + " --no-start --signal '' and without --restart-etcd; cp -a DATA.old/. DATA; etcd-aws setup --again"
+                : "That disk may hold data, too: see \"The data volume\" in docs/install-node.md";
+        return Optional.of("nothing was changed, because " + device + " would hide the data in " + Layout.DATA + ". "
+                + steps.replace("DATA", Layout.DATA));
+    }
+}

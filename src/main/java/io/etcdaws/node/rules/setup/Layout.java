@@ -1,0 +1,26 @@
+package io.etcdaws.node.rules.setup;
+
+/** Where things are on a node. */
+public final class Layout {
+    public static final String PROGRAM = "/opt/etcd-aws";
+    public static final String LAUNCHER = PROGRAM + "/etcd-aws";
+    public static final String CONFIGURATION = "/etc/etcd-aws";
+    public static final String SETTINGS = CONFIGURATION + "/etcd-aws.env";
+    public static final String ETCD_SETTINGS = CONFIGURATION + "/etcd.env";
+    public static final String PKI = CONFIGURATION + "/pki";
+    public static final String STATE = "/var/lib/etcd-aws";
+    public static final String DATA = "/var/lib/etcd";
+    public static final String PEERS_FILE = "/etc/sysconfig/etcd-peers";
+    public static final String UNITS = "/etc/systemd/system";
+    public static final String SNAPSHOTS_DROP_IN = UNITS + "/etcd-aws.service.d/snapshots.conf";
+    public static final String BINARIES = "/usr/local/bin";
+    public static final String ETCD = BINARIES + "/etcd";
+
+    /** The etcd that was installed before, while it may still run. */
+    public static final String PREVIOUS_ETCD = PROGRAM + "/etcd.previous";
+
+    /** The checksum of the archive identifies the installed version. */
+    public static final String ETCD_CHECKSUM = PROGRAM + "/etcd.sha256";
+
+    private Layout() {}
+}

@@ -1,0 +1,92 @@
+package io.etcdaws.node.rules.setup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what is wrong with the options of {@code setup}. */
+public final class Mistakes {
+    private static final String ONLY_FOR_MEMBERS =
+            "--role proxy requires --tls-client without --tls-authority, which only members may read";
+
+    /** The last label must begin with a letter, which excludes IP addresses. */
+    private static final String DNS_NAME =
+            "([A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?\\.)*[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+
+    private static final int LONGEST_DNS_NAME = 253;
+
+    private final List<String> found = new ArrayList<>();
+
+    private Mistakes() {}
+
+    public static Optional<String> first(SetupOptions options) {
+        Mistakes mistakes = new Mistakes();
+        options.firstUnknown().ifPresent(word -> mistakes.found.add("unknown option: " + word));
+        mistakes.found.addAll(options.malformed());
+        mistakes.checkGeneral(options);
+        mistakes.checkTls(options);
+        return mistakes.found.stream().findFirst();
+    }
+
+    /** What only shows when the authority has been read. */
+    public static Optional<String> with(Tls tls, SetupOptions options) {
+        if (tls == Tls.SEPARATE_AUTHORITIES && options.isProxy()) {
+            return Optional.of(ONLY_FOR_MEMBERS);
+        }
+        return options.tlsAuthority()
+                .filter(source ->
+                        tls == Tls.SINGLE_AUTHORITY && options.tlsClient().isPresent())
+                .map(
+                        source -> source
+                                + " contains a single authority, so a client certificate could act as a member. Leave out --tls-client");
+    }
+
+    private void checkGeneral(SetupOptions options) {
+        String role = options.value("--role").orElse("");
+        require(role.matches("member|once|proxy"), "--role must be member, once or proxy, not " + role);
+        require(!options.isProxy() || options.group().isPresent(), "--role proxy requires --group");
+        require(
+                options.etcd().equals(options.etcdVersion())
+                        || options.etcdChecksum().orElse("").matches("[0-9a-f]{64}"),
+                "--etcd requires a version, or an archive and --etcd-sha256 with 64 hexadecimal digits");
+        require(options.value("--data-device").isPresent(), "--data-device requires a device, auto or none");
+        options.etcdSettings()
+                .forEach((name, value) -> require(
+                        !Sizes.isSize(name) || Sizes.isReadByEtcd(value),
+                        name + " must be a number of bytes, or have a unit with one meaning such as MiB or GiB, not "
+                                + value));
+        options.value("--signal")
+                .ifPresent(signal -> require(signal.contains("/"), "--signal must be STACK/RESOURCE, not " + signal));
+    }
+
+    private void checkTls(SetupOptions options) {
+        String authority = options.tlsAuthority().orElse("");
+        String client = options.tlsClient().orElse("");
+        if (!client.isEmpty()) {
+            require(!options.isProxy() || authority.isEmpty(), ONLY_FOR_MEMBERS);
+            require(
+                    options.isProxy() || !authority.isEmpty(),
+                    "--tls-client requires --tls-authority, or --role proxy");
+            require(!client.equals(authority), "--tls-client and --tls-authority must be different");
+        }
+        require(
+                authority.matches("|/.+|(secretsmanager:|ssm:|s3://|https://).+"),
+                "--tls-authority requires a file, secretsmanager:SECRET, ssm:PARAMETER, s3://BUCKET/KEY or an https:// URL, not "
+                        + authority);
+        require(
+                client.matches("|/.+|secretsmanager:.+"),
+                "--tls-client requires the full path of a file or secretsmanager:SECRET, not " + client);
+        for (String name : options.tlsNames()) {
+            require(!authority.isEmpty(), "--tls-name requires --tls-authority");
+            require(
+                    name.length() <= LONGEST_DNS_NAME && name.matches(DNS_NAME),
+                    "--tls-name must be a DNS name such as etcd.example.internal, not " + name);
+        }
+    }
+
+    private void require(boolean holds, String otherwise) {
+        if (!holds) {
+            found.add(otherwise);
+        }
+    }
+}

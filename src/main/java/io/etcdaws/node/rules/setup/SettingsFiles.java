@@ -1,0 +1,88 @@
+package io.etcdaws.node.rules.setup;
+
+import static io.etcdaws.node.rules.setup.Layout.PKI;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Decides the settings of etcd, of etcd-aws and of its other units. */
+public final class SettingsFiles {
+    /** The setting that names a second log group. */
+    public static final String AUDIT_LOG_COPY = "AUDIT_LOG_COPY";
+
+    private SettingsFiles() {}
+
+    /** The content of each file, by its path. */
+    public static Map<String, String> of(SetupOptions options, Tls tls) {
+        Map<String, String> files = new LinkedHashMap<>();
+        files.put(Layout.SETTINGS, ofEtcdAws(options, tls));
+        files.put(Layout.ETCD_SETTINGS, ofEtcd(options, tls));
+        files.put(
+                Layout.CONFIGURATION + "/metrics.env",
+                new EnvironmentLines()
+                        .set("ETCD_AWS_GROUP_NAME", options.group().orElse(""))
+                        .text());
+        EnvironmentLines audit = new EnvironmentLines()
+                .set("ETCD_AWS_AUDIT_LOG", options.auditLog().orElse(""));
+        options.setting(AUDIT_LOG_COPY).ifPresent(group -> audit.set(AUDIT_LOG_COPY, group));
+        files.put(Layout.CONFIGURATION + "/audit.env", audit.text());
+        return files;
+    }
+
+    /**
+     * The drop-in that lets the service write snapshots to a directory; its unit makes all others read-only. With the minus, a missing
+     * directory does not keep it from starting. Empty if no line can hold the name.
+     */
+    public static Optional<String> allowingToWrite(String directory) {
+        String escaped = directory.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
+        return Optional.of("# Written by etcd-aws setup, which replaces it.\n[Service]\nReadWritePaths=\"-" + escaped
+                        + "\"\n")
+                .filter(text -> directory.matches("/\\P{Cntrl}*"));
+    }
+
+    private static String ofEtcdAws(SetupOptions options, Tls tls) {
+        EnvironmentLines lines = new EnvironmentLines()
+                .comment("Written by etcd-aws setup, which replaces it. See application.conf for all keys.")
+                .set("ETCD_AWS_PEERS_FILE_PATH", Layout.PEERS_FILE)
+                .set("ETCD_AWS_PEERS_FILE_EXTENDED", "true")
+                .set("ETCD_AWS_ETCD_DATA_DIR", Layout.DATA);
+        options.group().ifPresent(group -> lines.set(options.isProxy() ? "PROXY_ASG" : "ETCD_AWS_GROUP_NAME", group));
+        if (options.isProxy()) {
+            lines.set("ETCD_AWS_PEERS_FILE_ON_CHANGE", Layout.PROGRAM + "/on-change");
+        }
+        options.clusterToken().ifPresent(token -> lines.set("ETCD_AWS_ETCD_CLUSTER_TOKEN", token));
+        if (tls.isOn()) {
+            lines.set("ETCD_AWS_ETCD_CLIENT_SCHEME", "https")
+                    .set("ETCD_AWS_ETCD_PEER_SCHEME", "https")
+                    .set("ETCD_AWS_ETCD_TLS_CA_FILE", PKI + "/ca.pem");
+            if (tls != Tls.SINGLE_AUTHORITY) {
+                lines.set("ETCD_AWS_ETCD_TOKEN_FILE", PKI + "/token");
+            }
+            lines.set("ETCD_AWS_ETCD_TLS_CERT_FILE", PKI + (tls.hasAuthority() ? "/node.pem" : "/json.pem"))
+                    .set("ETCD_AWS_ETCD_TLS_KEY_FILE", PKI + (tls.hasAuthority() ? "/node-key.pem" : "/json.pem"));
+        }
+        return lines.setAsGiven(options.settings()).text();
+    }
+
+    private static String ofEtcd(SetupOptions options, Tls tls) {
+        EnvironmentLines lines = new EnvironmentLines().comment("Written by etcd-aws setup, which replaces it.");
+        if (tls.hasAuthority()) {
+            lines.set("ETCD_TRUSTED_CA_FILE", PKI + (tls == Tls.SINGLE_AUTHORITY ? "/ca.pem" : "/client-ca.pem"))
+                    .set("ETCD_CERT_FILE", PKI + "/node.pem")
+                    .set("ETCD_KEY_FILE", PKI + "/node-key.pem")
+                    .set("ETCD_CLIENT_CERT_AUTH", "true")
+                    .set("ETCD_PEER_TRUSTED_CA_FILE", PKI + "/ca.pem")
+                    .set("ETCD_PEER_CERT_FILE", PKI + "/node.pem")
+                    .set("ETCD_PEER_KEY_FILE", PKI + "/node-key.pem")
+                    .set("ETCD_PEER_CLIENT_CERT_AUTH", "true");
+        }
+        if (tls.restrictsClients()) {
+            // Clients may not compact.
+            lines.set("ETCD_AUTH_TOKEN", "jwt,priv-key=" + PKI + "/token-key.pem,sign-method=ES256")
+                    .set("ETCD_AUTO_COMPACTION_MODE", "periodic")
+                    .set("ETCD_AUTO_COMPACTION_RETENTION", "1h");
+        }
+        return lines.setAsGiven(options.etcdSettings()).text();
+    }
+}

@@ -1,0 +1,235 @@
+package io.etcdaws.node.rules.setup;
+
+import io.etcdaws.model.Schemes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The options of {@code setup}. Later ones override earlier ones, and an empty value removes one. Wrong options are read as far as
+ * possible, so that the failure can be reported where they say.
+ */
+public final class SetupOptions {
+    /** In the order of the stored file. */
+    private static final List<String> STORED_VALUES = List.of(
+            "--role",
+            "--group",
+            "--etcd",
+            "--etcd-sha256",
+            "--cluster-token",
+            "--data-device",
+            "--tls-authority",
+            "--tls-client",
+            "--audit-log",
+            "--signal");
+
+    private static final List<String> OTHER_VALUES = List.of("--tls-name", "--set", "--etcd-set", "--restart-etcd");
+    private static final List<String> STORED_FLAGS = List.of("--session-manager", "--ec2-clock", "--metrics");
+
+    private final Map<String, String> values = new HashMap<>(Map.of("--role", "member", "--data-device", "none"));
+    private final Set<String> flags = new HashSet<>();
+    private final Set<String> tlsNames = new LinkedHashSet<>();
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private final Map<String, String> etcdSettings = new LinkedHashMap<>();
+    private final List<String> unknown = new ArrayList<>();
+    private final List<String> malformed = new ArrayList<>();
+
+    /** The directory completes a relative path of the authority, because the timer that reads it runs in another one. */
+    public SetupOptions(List<String> words, String workingDirectory) {
+        for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
+            String name = rest.next();
+            if (STORED_FLAGS.contains(name) || name.equals("--no-start")) {
+                flags.add(name);
+            } else if (!STORED_VALUES.contains(name) && !OTHER_VALUES.contains(name)) {
+                unknown.add(name);
+            } else if (!rest.hasNext()) {
+                malformed.add(name + " requires a value");
+            } else {
+                take(name, rest.next(), workingDirectory);
+            }
+        }
+    }
+
+    private void take(String name, String value, String workingDirectory) {
+        if (value.contains("\n") || value.contains("\r")) {
+            malformed.add("the value of " + name + " must be one line");
+            return;
+        }
+        switch (name) {
+            case "--tls-name" -> tlsNames.add(value);
+            case "--set" -> assign(settings, value, "[A-Z][A-Z0-9_]*", "--set requires KEY=VALUE");
+            case "--etcd-set" -> assign(etcdSettings, value, "ETCD_[A-Z0-9_]*", "--etcd-set requires ETCD_KEY=VALUE");
+            case "--role", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
+            case "--tls-client" -> values.put(name, Schemes.inLowerCase(value));
+            case "--tls-authority" ->
+                values.put(
+                        name,
+                        value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : Schemes.inLowerCase(value));
+            case "--etcd" -> {
+                values.put(
+                        name, value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : Schemes.inLowerCase(value));
+                values.remove("--etcd-sha256");
+            }
+            case "--restart-etcd" -> {
+                values.put(name, value);
+                if (!value.matches("[0-9]+[sm]")) {
+                    malformed.add("--restart-etcd requires a limit such as 5m");
+                }
+            }
+            default -> values.put(name, value);
+        }
+    }
+
+    private void assign(Map<String, String> pairs, String pair, String key, String requirement) {
+        String[] parts = pair.split("=", 2);
+        if (parts.length < 2 || !parts[0].matches(key)) {
+            malformed.add(requirement + ", not " + pair.replaceFirst("(?s)([=:]).+", "$1***"));
+            return;
+        }
+        pairs.remove(parts[0]);
+        if (!parts[1].isEmpty()) {
+            pairs.put(parts[0], Sizes.isSize(parts[0]) ? Sizes.inBytes(parts[1]) : parts[1]);
+        }
+    }
+
+    /** The words that {@code --again} repeats. The checksum replaces the given one: it may be the one that the release publishes. */
+    public List<String> toStore(Optional<String> etcdChecksum) {
+        List<String> words = new ArrayList<>();
+        for (String name : STORED_VALUES) {
+            Optional<String> value = name.equals("--etcd-sha256") ? etcdChecksum : value(name);
+            value.ifPresent(it -> words.addAll(List.of(name, it)));
+        }
+        tlsNames.forEach(name -> words.addAll(List.of("--tls-name", name)));
+        settings.forEach((key, value) -> words.addAll(List.of("--set", key + "=" + value)));
+        etcdSettings.forEach((key, value) -> words.addAll(List.of("--etcd-set", key + "=" + value)));
+        words.addAll(STORED_FLAGS.stream().filter(flags::contains).toList());
+        return words;
+    }
+
+    /** The stored options by name, except those that are lines of a settings file. */
+    public Map<String, String> byName() {
+        Map<String, String> all = new HashMap<>();
+        STORED_VALUES.forEach(name -> value(name).ifPresent(it -> all.put(name, it)));
+        STORED_FLAGS.stream().filter(flags::contains).forEach(name -> all.put(name, "on"));
+        if (!tlsNames.isEmpty()) {
+            all.put("--tls-name", String.join(",", tlsNames));
+        }
+        return all;
+    }
+
+    Optional<String> value(String name) {
+        return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    public Optional<String> firstUnknown() {
+        return unknown.stream().findFirst();
+    }
+
+    List<String> malformed() {
+        return Collections.unmodifiableList(malformed);
+    }
+
+    public NodeRole role() {
+        return switch (value("--role").orElse("")) {
+            case "proxy" -> NodeRole.PROXY;
+            case "once" -> NodeRole.ONCE;
+            default -> NodeRole.MEMBER;
+        };
+    }
+
+    public boolean isProxy() {
+        return role() == NodeRole.PROXY;
+    }
+
+    public Optional<String> group() {
+        return value("--group");
+    }
+
+    /** A version, or the source of an archive. */
+    public Optional<String> etcd() {
+        return value("--etcd");
+    }
+
+    public Optional<String> etcdVersion() {
+        return etcd().filter(text -> text.matches("[0-9.]+"));
+    }
+
+    public Optional<String> etcdChecksum() {
+        return value("--etcd-sha256");
+    }
+
+    public Optional<String> clusterToken() {
+        return value("--cluster-token");
+    }
+
+    /** A device, or {@code auto}. */
+    public Optional<String> dataDevice() {
+        return value("--data-device").filter(device -> !device.equals("none") && !isProxy());
+    }
+
+    public Optional<String> tlsAuthority() {
+        return value("--tls-authority");
+    }
+
+    public Optional<String> tlsClient() {
+        return value("--tls-client");
+    }
+
+    public List<String> tlsNames() {
+        return List.copyOf(tlsNames);
+    }
+
+    public Optional<String> auditLog() {
+        return value("--audit-log");
+    }
+
+    /** {@code STACK/RESOURCE}. */
+    public Optional<String> signal() {
+        return value("--signal").filter(signal -> signal.contains("/"));
+    }
+
+    /** Such as {@code 5m}. */
+    public Optional<String> restartLimit() {
+        return value("--restart-etcd");
+    }
+
+    Map<String, String> settings() {
+        return Collections.unmodifiableMap(settings);
+    }
+
+    Map<String, String> etcdSettings() {
+        return Collections.unmodifiableMap(etcdSettings);
+    }
+
+    /** A value of {@code --set}, as the units will see it. */
+    public Optional<String> setting(String key) {
+        return Optional.ofNullable(settings.get(key))
+                .map(EnvironmentLines::withoutOwnQuotes)
+                .filter(value -> !value.isEmpty());
+    }
+
+    public boolean wantsSessionManager() {
+        return flags.contains("--session-manager");
+    }
+
+    public boolean wantsEc2Clock() {
+        return flags.contains("--ec2-clock");
+    }
+
+    public boolean wantsMetrics() {
+        return flags.contains("--metrics");
+    }
+
+    public boolean starts() {
+        return !flags.contains("--no-start");
+    }
+}

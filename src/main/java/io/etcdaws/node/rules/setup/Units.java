@@ -1,0 +1,67 @@
+package io.etcdaws.node.rules.setup;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The units of systemd on a node.
+ *
+ * @param copied etcd's units are copies, so that they outlive the package. Otherwise etcd could restart without etcd-aws after its removal
+ */
+public record Units(List<String> copied, List<String> enabled, List<String> disabled) {
+    public static final String ETCD = "etcd.service";
+    public static final String PERIODIC = "etcd-aws.service";
+
+    /** Only the first release enables it. */
+    public static final String ONCE = "etcd-aws-once.service";
+
+    /** The release of etcd has no unit; Debian's package has one. */
+    public static Units of(SetupOptions options, Tls tls, boolean etcdIsFromRelease, boolean onceIsEnabled) {
+        List<String> copied = new ArrayList<>();
+        List<String> enabled = new ArrayList<>();
+        List<String> disabled = new ArrayList<>();
+        (options.role() == NodeRole.ONCE ? disabled : enabled).add(PERIODIC);
+        if (!options.isProxy()) {
+            addIf(etcdIsFromRelease, copied, ETCD);
+            copied.add("etcd.service.d/etcd-aws.conf");
+            addIf(tls.restrictsClients(), copied, "etcd.service.d/etcd-aws-restrict.conf");
+            enabled.add(ETCD);
+        } else if (etcdIsFromRelease) {
+            enabled.addAll(List.of("etcd-gateway-restart.path", "etcd-gateway.service"));
+        }
+        addIf(options.wantsMetrics(), enabled, "etcd-aws-metrics.timer");
+        addIf(tls.isOn(), enabled, "etcd-aws-certificates.timer");
+        addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");
+        addIf(onceIsEnabled, options.role() == NodeRole.ONCE ? enabled : disabled, ONCE);
+        return new Units(List.copyOf(copied), List.copyOf(enabled), List.copyOf(disabled));
+    }
+
+    private static void addIf(boolean wanted, List<String> units, String unit) {
+        if (wanted) {
+            units.add(unit);
+        }
+    }
+
+    /** Whether periodic mode must restart after these files have changed. That does not touch etcd. */
+    public boolean restartsPeriodicMode(Collection<String> changed) {
+        return enabled.contains(PERIODIC)
+                && (changed.contains(Layout.SETTINGS)
+                        || changed.contains(Layout.SNAPSHOTS_DROP_IN)
+                        || changed.contains(Layout.UNITS + "/" + PERIODIC));
+    }
+
+    /** What the operator must know if etcd keeps running after these files have changed. */
+    public static Optional<String> adviceAfter(Collection<String> changed, Tls tls) {
+        if (changed.contains(Layout.ETCD)) {
+            return Optional.of("installed a different etcd version. To use it, run: etcd-aws restart-etcd");
+        }
+        if (changed.contains(Layout.ETCD_SETTINGS)) {
+            return Optional.of("changed the settings of etcd. To use them, run: etcd-aws restart-etcd");
+        }
+        return tls == Tls.SINGLE_AUTHORITY && changed.contains(Layout.PKI + "/ca.pem")
+                ? Optional.of("changed the certificates that etcd trusts. To use them, run: etcd-aws restart-etcd")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,80 @@
+package io.etcdaws.node.setup.commands;
+
+import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.SetupPlan;
+import io.etcdaws.node.setup.SetupPlanner;
+import io.etcdaws.node.setup.SetupRun;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import java.io.IOException;
+import java.util.List;
+
+/** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
+public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
+    record Plan(SetupRun run, SetupPlan steps) {}
+
+    private record Result(List<String> changed, Restart restartEtcd) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of("setup", "Configure and start etcd and etcd-aws on this machine.")
+                .withDetails(
+                        "Run it as root. You can run it again: it only changes what is different, and only restarts a running etcd"
+                                + " with --restart-etcd. A run that fails or is interrupted undoes its changes, unless etcd may have used them.",
+                        "A SOURCE is a file, an https:// URL or s3://BUCKET/KEY.",
+                        "Exit codes: 0 success, 1 failure, 2 wrong usage.")
+                .withOptions(SetupArguments.ALL.toArray(Option<?>[]::new))
+                .ignoring(SetupArguments.REFUSED.toArray(Option<?>[]::new))
+                .withExample("setup --etcd 3.6.17", "Install etcd, and make this machine a member.")
+                .withExample("setup --again --metrics --dry-run", "Show what one more option would change.");
+    }
+
+    @Override
+    public Report run(Session session) throws Exception {
+        if (session.invocation().has(Options.DRY_RUN)) {
+            return Change.super.run(session);
+        }
+        SetupRun run = start(session);
+        run.installAgent();
+        return apply(planOf(run), session);
+    }
+
+    @Override
+    public Plan plan(Session session) throws IOException, CommandFailed, Misuse {
+        return planOf(start(session));
+    }
+
+    private SetupRun start(Session session) throws IOException, CommandFailed, Misuse {
+        return SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
+    }
+
+    private static Plan planOf(SetupRun run) throws CommandFailed, Misuse {
+        return new Plan(run, run.attempt(new SetupPlanner(run.host(), run.options())::plan));
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return plan.steps().describe(plan.run().host());
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws CommandFailed, Misuse {
+        SetupRun run = plan.run();
+        return Report.of(
+                "",
+                new Result(
+                        run.attempt(() -> run.apply(plan.steps())), plan.steps().restart()));
+    }
+
+    @Override
+    public void misused(List<String> words, Misuse problem, Session session) throws IOException {
+        SetupRun.reportMisuse(words, problem, session, hosts);
+    }
+}

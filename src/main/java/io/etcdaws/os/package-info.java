@@ -1,5 +1,0 @@
-/** Threads, waits, other programs and scratch space: one way to use each. */
-@NullMarked
-package io.etcdaws.os;
-
-import org.jspecify.annotations.NullMarked;

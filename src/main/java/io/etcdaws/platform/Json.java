@@ -1,0 +1,42 @@
+package io.etcdaws.platform;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import io.etcdaws.model.Describe;
+import java.time.Instant;
+import java.util.Locale;
+
+/** Writes records as JSON for programs. */
+public final class Json {
+    private static final JsonSerializer<Enum<?>> NAMES =
+            (value, type, context) -> new JsonPrimitive(Describe.name(value));
+    private static final JsonSerializer<Instant> MOMENTS =
+            (moment, type, context) -> new JsonPrimitive(moment.toString());
+
+    private static final Gson GSON = new GsonBuilder()
+            .setPrettyPrinting()
+            .disableHtmlEscaping()
+            .registerTypeHierarchyAdapter(Enum.class, NAMES)
+            .registerTypeAdapter(Instant.class, MOMENTS)
+            .create();
+
+    private Json() {}
+
+    /** The type of a value, such as {@code write-peers-file}. */
+    public static String kind(Object value) {
+        String type = value.getClass().getSimpleName();
+        return type.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+    }
+
+    public static JsonElement tree(Object value) {
+        return GSON.toJsonTree(value);
+    }
+
+    /** A whole document. */
+    public static String text(Object value) {
+        return GSON.toJson(value) + "\n";
+    }
+}

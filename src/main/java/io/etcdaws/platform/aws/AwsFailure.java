@@ -1,0 +1,179 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.http.Unreachable;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+
+/** A call of AWS or of the instance metadata failed. The message says what failed and how to fix it. */
+public final class AwsFailure extends RuntimeException {
+    public enum Kind {
+        NOT_FOUND,
+        /** More than one group fits. */
+        AMBIGUOUS,
+        /** This instance is not in the expected group. */
+        NOT_IN_GROUP,
+        /** The role does not allow the action. */
+        DENIED,
+        THROTTLED,
+        /** No answer came. */
+        UNREACHABLE,
+        NO_CREDENTIALS,
+        /** AWS failed or gave an unusable answer. */
+        OTHER;
+
+        /** Whether the group is the problem, not the AWS API. */
+        public boolean isAboutGroup() {
+            return this == NOT_FOUND || this == AMBIGUOUS || this == NOT_IN_GROUP;
+        }
+
+        /** The name in metrics and alarms; must not change. */
+        String outcome() {
+            return this == OTHER ? "failed" : Describe.name(this);
+        }
+    }
+
+    private static final int MAX_SHOWN = 400;
+    private static final Set<String> CREDENTIALS_REFUSED = Set.of(
+            "AuthFailure",
+            "ExpiredToken",
+            "ExpiredTokenException",
+            "IncompleteSignature",
+            "InvalidAccessKeyId",
+            "InvalidClientTokenId",
+            "InvalidSignatureException",
+            "MissingAuthenticationToken",
+            "SignatureDoesNotMatch",
+            "UnrecognizedClientException");
+
+    /** Errors with a status below 500 that pass by themselves: another change is under way, or a page has expired. */
+    private static final Set<String> PASSING = Set.of(
+            "AlreadyExists",
+            "InvalidNextToken",
+            "InvalidPaginationToken",
+            "RequestAbortedException",
+            "RequestTimeout",
+            "RequestTimeoutException",
+            "ResourceInUse",
+            "ScalingActivityInProgress");
+
+    private final Kind kind;
+    private final boolean retryable;
+
+    public AwsFailure(Kind kind, String message, boolean retryable, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+        this.retryable = retryable;
+    }
+
+    /** An answer that is not usable. Not retryable. */
+    public static AwsFailure of(Kind kind, String message) {
+        return new AwsFailure(kind, message, false, null);
+    }
+
+    /**
+     * Explains the failure of an action.
+     *
+     * @param action as IAM policies spell it, such as {@code ec2:DescribeInstances}
+     */
+    public static AwsFailure from(String action, Throwable failure) {
+        Throwable cause = causeOf(failure);
+        if (cause instanceof AwsFailure known) {
+            return known;
+        }
+        if (cause instanceof AwsServiceException answer) {
+            return fromAnswer(action, answer);
+        }
+        for (Throwable link = cause; link != null; link = link.getCause()) {
+            if (link instanceof Unreachable reason) {
+                return unreachable(action, reason);
+            }
+            if (link instanceof CredentialsMissing) {
+                return noCredentials(action, "found no AWS credentials: " + link.getMessage(), cause);
+            }
+        }
+        String reason = shorten(cause.getMessage() == null ? cause.toString() : cause.getMessage(), MAX_SHOWN);
+        return new AwsFailure(Kind.OTHER, action + " failed: " + reason, cause instanceof SdkClientException, cause);
+    }
+
+    /** Unwraps the failure of a future. */
+    public static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Unwraps the failure of a future. Anything but an {@link AwsFailure} is a bug. */
+    public static AwsFailure unwrap(Throwable failure) {
+        if (causeOf(failure) instanceof AwsFailure known) {
+            return known;
+        }
+        throw new IllegalStateException("unexpected error while calling AWS", failure);
+    }
+
+    private static AwsFailure fromAnswer(String action, AwsServiceException answer) {
+        Optional<AwsErrorDetails> details = Optional.ofNullable(answer.awsErrorDetails());
+        String code = details.map(AwsErrorDetails::errorCode).orElse("");
+        String text = details.map(AwsErrorDetails::errorMessage).orElse("");
+        String said =
+                "HTTP " + answer.statusCode() + (code.isEmpty() ? "" : ", " + code + ": " + shorten(text, MAX_SHOWN));
+        if (answer.isThrottlingException()) {
+            String advice = ". The account exceeds the rate limit of AWS: reduce the calls or request a higher limit";
+            return new AwsFailure(Kind.THROTTLED, action + " was throttled (" + said + ")" + advice, true, answer);
+        }
+        if (answer.isClockSkewException()) {
+            String advice = ". The clock of this instance is wrong: enable time synchronization (chrony)";
+            return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")" + advice, true, answer);
+        }
+        if (CREDENTIALS_REFUSED.contains(code)) {
+            return noCredentials(action, "AWS does not accept the credentials (" + said + ")", answer);
+        }
+        if (answer.statusCode() == 401 || answer.statusCode() == 403 || code.startsWith("Unauthorized")) {
+            String advice = (code.isEmpty() ? ". Check the credentials, and allow the action " : ". Allow the action ")
+                    + action + " in the role of the instance";
+            return new AwsFailure(Kind.DENIED, action + " was denied (" + said + ")" + advice, false, answer);
+        }
+        if (code.equals("LimitExceeded") && action.endsWith("Tags")) {
+            String advice = ". A group can have 50 tags: remove one";
+            return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")" + advice, false, answer);
+        }
+        boolean retryable = answer.statusCode() >= 500
+                || PASSING.contains(code)
+                // The caller has just read this group, so this answer of AWS may be outdated.
+                || text.startsWith("AutoScalingGroup name not found");
+        return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")", retryable, answer);
+    }
+
+    private static AwsFailure unreachable(String action, Unreachable reason) {
+        String message = "cannot call " + action + ": " + reason.getMessage() + ". " + reason.advice();
+        return new AwsFailure(Kind.UNREACHABLE, message, true, reason);
+    }
+
+    /** Retryable, because the credentials of a new instance may arrive a few seconds late. */
+    private static AwsFailure noCredentials(String action, String reason, Throwable cause) {
+        String message = "cannot call " + action + ": " + reason
+                + ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
+                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+        return new AwsFailure(Kind.NO_CREDENTIALS, message, true, cause);
+    }
+
+    static String shorten(String text, int length) {
+        return text.length() > length ? text.substring(0, length) + "…" : text;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public boolean retryable() {
+        return retryable;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+}

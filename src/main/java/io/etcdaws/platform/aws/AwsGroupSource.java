@@ -1,0 +1,134 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
+import software.amazon.awssdk.services.ec2.Ec2AsyncClient;
+
+/** Combines what the Auto Scaling and EC2 APIs say of the group and its instances. */
+public final class AwsGroupSource implements GroupSource {
+    private static final String LIKELY_REGION = "us-east-1";
+
+    private final AwsSettings settings;
+    private final CompletableFuture<SdkTransport> transport;
+    private final AwsService<AutoScalingAsyncClient> autoScaling;
+    private final AwsService<Ec2AsyncClient> ec2;
+    private final InstanceWeights weights;
+
+    private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        Duration timeout = settings.callTimeout();
+        this.settings = settings;
+        this.transport = CompletableFuture.supplyAsync(() -> new SdkTransport(system, settings, timeout), blocking);
+        this.autoScaling = new AwsService<>(
+                region -> transport.join().configure(AutoScalingAsyncClient.builder(), region), blocking, listener);
+        this.ec2 = new AwsService<>(
+                region -> transport.join().configure(Ec2AsyncClient.builder(), region), blocking, listener);
+        this.weights = new InstanceWeights(ec2);
+    }
+
+    /** Starts to create the client for the likely region, while the metadata is still being read. */
+    public static AwsGroupSource create(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
+        AwsGroupSource source = new AwsGroupSource(system, settings, listener);
+        source.autoScaling.connect(settings.region().orElse(LIKELY_REGION));
+        return source;
+    }
+
+    public void close() {
+        autoScaling.close();
+        ec2.close();
+        transport.minimalCompletionStage().thenAccept(SdkTransport::close);
+    }
+
+    /** The actions on the group, which share this source's connections. */
+    public AwsGroupActions actions() {
+        return new AwsGroupActions(autoScaling, settings);
+    }
+
+    @Override
+    public CompletionStage<Group> scan(Node node) {
+        // Not earlier: a node that starts with its own data never calls EC2, and saves that time.
+        autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
+        return groups(node)
+                .find()
+                .thenCompose(group ->
+                        instances(node).byId(group.instanceIds()).thenApply(found -> withDetails(group, found)))
+                .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
+    }
+
+    @Override
+    public CompletionStage<Group> glance(Node node) {
+        return groups(node)
+                .find()
+                .thenApply(group -> group.withInstances(List.of()))
+                .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
+    }
+
+    @Override
+    public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
+        return groups(node)
+                .findAgain(known.name())
+                .thenApply(found -> found.filter(group -> canReuse(node, known, group))
+                        .map(group -> withDetails(group, known.instances())))
+                .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
+    }
+
+    @Override
+    public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+        return instances(node).find(ids, addresses).exceptionally(failureOf(InstanceSearch.DESCRIBE_INSTANCES));
+    }
+
+    private GroupSearch groups(Node node) {
+        return new GroupSearch(settings, autoScaling, weights, node);
+    }
+
+    private InstanceSearch instances(Node node) {
+        return new InstanceSearch(settings.ipFamily(), ec2, node);
+    }
+
+    /** An answer with an invalid value is a failure of AWS, not a bug. */
+    private static <T> Function<Throwable, T> failureOf(String action) {
+        return failure -> {
+            throw AwsFailure.from(action, failure);
+        };
+    }
+
+    /** Whether an earlier answer of EC2 may be reused: only for running instances with an address. */
+    private boolean canReuse(Node node, Group known, Group current) {
+        return current.instanceIds().equals(known.instanceIds())
+                && (settings.proxyGroup().isPresent() || current.find(node.id()).isPresent())
+                && known.instances().stream()
+                        .allMatch(it -> it.state() == InstanceState.RUNNING
+                                && it.address().isPresent());
+    }
+
+    /** Adds what EC2 says of the group's instances. */
+    private static Group withDetails(Group group, List<Instance> inEc2) {
+        return group.withInstances(group.instances().stream()
+                .map(listed -> withDetails(listed, inEc2))
+                .toList());
+    }
+
+    private static Instance withDetails(Instance listed, List<Instance> inEc2) {
+        Instance it = inEc2.stream()
+                .filter(other -> other.id().equals(listed.id()))
+                .findFirst()
+                .orElse(listed);
+        String zone = it.zone().isEmpty() ? listed.zone() : it.zone();
+        return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone);
+    }
+}

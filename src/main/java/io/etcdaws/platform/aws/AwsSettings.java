@@ -1,0 +1,44 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.platform.http.Network;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings for AWS and the instance metadata. {@code application.conf} explains them, and {@code config} has checked them.
+ *
+ * @param proxyGroup the group of the members, if this machine is a proxy: its name or, with {@code byTag}, the
+ *     value of one of its tags
+ * @param backoffBase the longest pause before the second attempt; it doubles with each further one
+ * @param backoffMax the longest pause
+ */
+public record AwsSettings(
+        URI metadataEndpoint,
+        boolean metadataV1Allowed,
+        Duration metadataTimeout,
+        Optional<String> region,
+        Optional<String> groupName,
+        Optional<String> proxyGroup,
+        boolean byTag,
+        IpFamily ipFamily,
+        String clusterTagKey,
+        Optional<String> launchHook,
+        Optional<String> terminateHook,
+        Duration callTimeout,
+        int maxAttempts,
+        Duration backoffBase,
+        Duration backoffMax,
+        Duration scanMaxAge,
+        Network network) {
+    public static final URI METADATA_OVER_IPV4 = URI.create("http://169.254.169.254");
+    public static final URI METADATA_OVER_IPV6 = URI.create("http://[fd00:ec2::254]");
+
+    /** Which of an instance's addresses etcd is reached at. */
+    public enum IpFamily {
+        /** IPv4 where the instance has such an address, else IPv6. */
+        AUTO,
+        IPV4,
+        IPV6
+    }
+}

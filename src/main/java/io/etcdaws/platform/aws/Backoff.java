@@ -1,0 +1,49 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.model.Describe;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pause before a retry: random, below a limit that doubles with every failure ("full jitter"), so that nodes do not
+ * retry at once.
+ *
+ * @param base the limit after the first failure
+ * @param max the highest limit
+ */
+public record Backoff(Duration base, Duration max) {
+    /** Avoids an overflow. */
+    private static final int MAX_DOUBLINGS = 20;
+
+    /** How much higher the limit is after throttling. */
+    private static final int THROTTLING_FACTOR = 4;
+
+    private static final Logger log = LoggerFactory.getLogger(Backoff.class);
+
+    /** Chooses and logs the pause after so many failures. Empty if another attempt cannot help, or none is left. */
+    public static Optional<Duration> beforeRetry(
+            AwsSettings settings, int failures, AwsFailure last, RandomGenerator random) {
+        if (!last.retryable() || failures >= settings.maxAttempts()) {
+            return Optional.empty();
+        }
+        Duration wait = new Backoff(settings.backoffBase(), settings.backoffMax())
+                .after(failures, last.kind() == AwsFailure.Kind.THROTTLED, random);
+        log.info("{}", describe(last, wait));
+        return Optional.of(wait);
+    }
+
+    Duration after(int failures, boolean throttled, RandomGenerator random) {
+        long first = throttled ? base.toMillis() * THROTTLING_FACTOR : base.toMillis();
+        long limit = Math.min(max.toMillis(), first << Math.min(failures - 1, MAX_DOUBLINGS));
+        long least = throttled ? limit / 2 : Math.min(1, limit);
+        return Duration.ofMillis(least + random.nextLong(limit - least + 1));
+    }
+
+    /** Says what failed, and when it is retried. Rounded up to tenths of a second, so that no wait looks like 0. */
+    static String describe(Throwable failure, Duration wait) {
+        return failure.getMessage() + "; retrying in " + Describe.duration(wait.plusMillis(99));
+    }
+}

@@ -1,0 +1,29 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Transition;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Changes the auto scaling group. One attempt each. A change returns a description for people; failures are {@link
+ * AwsFailure}s.
+ */
+public interface GroupActions {
+    /** Sets the group's tag with its cluster. */
+    CompletionStage<String> record(Node node, String group, String tag);
+
+    /** Sets any tag of the group. */
+    CompletionStage<String> setTag(Node node, String group, String key, String value);
+
+    /** Completes the lifecycle action of this instance, if there is one. */
+    CompletionStage<String> complete(Node node, String group, Transition transition);
+
+    /**
+     * Extends the lifecycle action of this instance by one heartbeat timeout, if there is one. AWS limits the total to
+     * 48 hours or 100 timeouts.
+     */
+    CompletionStage<String> hold(Node node, String group, Transition transition);
+
+    /** Whether a terminate hook is configured, and the group has it. */
+    CompletionStage<Boolean> hasTerminateHook(Node node, String group);
+}

@@ -1,0 +1,39 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** Reads the group and instances from AWS. One attempt each; failures are {@link AwsFailure}s. */
+public interface GroupSource {
+    /** The group of this instance, or the configured group of a proxy. */
+    CompletionStage<Group> scan(Node node);
+
+    /** Reads the group's tags and desired capacity, without its instances. That is enough for a node with its own data. */
+    CompletionStage<Group> glance(Node node);
+
+    /** Reads the group again with one call, and reuses the earlier answer of EC2. Empty if a full scan is needed. */
+    CompletionStage<Optional<Group>> rescan(Node node, Group known);
+
+    /** Looks up instances in EC2, also outside the group. */
+    CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses);
+
+    /**
+     * The result of a look-up, without lifecycle states.
+     *
+     * @param byId every requested id; {@link io.etcdaws.model.aws.InstanceState#NOT_FOUND} if EC2 does not know it
+     * @param byAddress only the addresses that belong to an instance
+     */
+    record Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {
+        public Instances {
+            byId = Map.copyOf(byId);
+            byAddress = Map.copyOf(byAddress);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.etcdaws.platform.aws;
+
+import static software.amazon.awssdk.core.client.config.SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+import software.amazon.awssdk.awscore.client.builder.AwsAsyncClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.regions.Region;
+
+/** The HTTP client, the credentials and the threads that clients of the AWS SDK use. */
+public final class SdkTransport {
+    private final Executor executor;
+    private final PekkoSdkHttpClient http;
+    private final OffloadedCredentials credentials;
+
+    public SdkTransport(ActorSystem<?> system, AwsSettings settings, Duration requestTimeout) {
+        this.executor = system.executionContext();
+        this.http = new PekkoSdkHttpClient(system, requestTimeout, settings.network());
+        this.credentials = new OffloadedCredentials(system, settings);
+    }
+
+    public <B extends AwsClientBuilder<B, C> & AwsAsyncClientBuilder<B, C>, C> B configure(B builder, String region) {
+        return builder.region(Region.of(region))
+                .credentialsProvider(credentials)
+                .httpClient(http)
+                // The SDK needs no own threads, because nothing blocks while it handles an answer.
+                .asyncConfiguration(async -> async.advancedOption(FUTURE_COMPLETION_EXECUTOR, executor));
+    }
+
+    public void close() {
+        credentials.close();
+    }
+}

@@ -1,0 +1,179 @@
+package io.etcdaws.platform.cli;
+
+import io.etcdaws.platform.config.Suggestion;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Finds the command that a command line names, and reads its options. Without annotations, because reflection would slow the start down. */
+public final class CommandLineParser {
+    /** The word after one of these is never a command. */
+    private static final List<String> WITH_VALUE =
+            List.of(Options.CONFIG.name(), Options.OUTPUT.name(), Options.TIMEOUT.name());
+
+    private final CommandTree commands;
+    private final List<String> arguments = new ArrayList<>();
+    private Command command;
+
+    public CommandLineParser(CommandTree commands, String... words) {
+        this.commands = commands;
+        this.command = commands.root();
+        String previous = "";
+        boolean wantsHelp = false;
+        for (String word : words) {
+            boolean mayBeCommand = !word.startsWith("-") && !WITH_VALUE.contains(previous);
+            Command child = mayBeCommand ? commands.below(command).get(word) : null;
+            if (mayBeCommand
+                    && word.equals(Help.WORD)
+                    && (command.usage().name().isEmpty() || command instanceof CommandGroup)) {
+                wantsHelp = true;
+            } else if (child == null) {
+                arguments.add(word);
+            } else {
+                command = child;
+                if (previous.equals(Options.FORCE_NEW_CLUSTER.name())) {
+                    arguments.add(Options.NO_VALUE); // Otherwise it would take the command's argument.
+                }
+            }
+            previous = word;
+        }
+        if (wantsHelp) {
+            arguments.removeAll(namesOf(Options.HELP));
+            arguments.add(0, Options.HELP.name());
+        }
+    }
+
+    /** Known also if its options are wrong. */
+    public Command command() {
+        return command;
+    }
+
+    /** Known also if other options are wrong. */
+    OutputFormat output() {
+        String words = " " + String.join(" ", arguments).toLowerCase(Locale.ROOT);
+        return words.contains(" --output json") || words.contains(" --output=json")
+                ? OutputFormat.JSON
+                : OutputFormat.TEXT;
+    }
+
+    public Invocation parse() throws Misuse {
+        CommandSpec spec = spec(command);
+        CommandTree.hiddenOptionsOf(command).forEach(option -> spec.addOption(spec(option)));
+        ParseResult result;
+        try {
+            result = new CommandLine(spec).setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
+        } catch (UnmatchedArgumentException e) {
+            throw new Misuse(unknown(e.getUnmatched().get(0)));
+        } catch (MissingParameterException e) {
+            throw new Misuse(((OptionSpec) e.getMissing().get(0)).longestName() + " requires a value");
+        } catch (ParameterException e) {
+            throw new Misuse(firstLine(String.valueOf(e.getMessage())));
+        }
+        return new Invocation(
+                command,
+                given(result),
+                result.matchedPositionals().stream()
+                        .map(it -> it.<String>getValue())
+                        .toList());
+    }
+
+    private static List<Invocation.Given> given(ParseResult result) throws Misuse {
+        List<Invocation.Given> given = new ArrayList<>();
+        Map<String, Iterator<String>> values = new HashMap<>();
+        for (OptionSpec matched : result.matchedOptions()) {
+            Option<?> option = (Option<?>) matched.userObject();
+            values.putIfAbsent(option.name(), matched.stringValues().iterator());
+            String value = option.isFlag()
+                    ? ""
+                    : Objects.requireNonNull(values.get(option.name())).next();
+            try {
+                Objects.requireNonNull(option.parser().apply(value));
+            } catch (IllegalArgumentException e) {
+                throw new Misuse(option.name() + ": " + firstLine(String.valueOf(e.getMessage())));
+            }
+            given.add(new Invocation.Given(option.name(), value));
+        }
+        return given;
+    }
+
+    /** With the options that its help shows. */
+    static CommandSpec spec(Command command) {
+        CommandSpec spec = CommandSpec.create().name(command.usage().fullName());
+        CommandTree.optionsOf(command).forEach(option -> spec.addOption(spec(option)));
+        command.usage()
+                .arguments()
+                .forEach(argument -> spec.addPositional(PositionalParamSpec.builder()
+                        .index(String.valueOf(spec.positionalParameters().size()))
+                        .arity("0..1")
+                        .type(String.class)
+                        .paramLabel(argument.label())
+                        .description(argument.description().replace("%", "%%"))
+                        .build()));
+        return spec;
+    }
+
+    private static OptionSpec spec(Option<?> option) {
+        Class<?> single = option.isFlag() ? boolean.class : String.class;
+        OptionSpec.Builder spec = OptionSpec.builder(namesOf(option).toArray(String[]::new))
+                .userObject(option)
+                .type(option.repeats() ? single.arrayType() : single)
+                .arity(option.isFlag() ? "0" : "1")
+                .paramLabel(option.label())
+                .description(option.description().replace("%", "%%"));
+        option.withoutValue().ifPresent(fallback -> spec.arity("0..1").fallbackValue(fallback));
+        return spec.build();
+    }
+
+    /** Its name, and its short form if it has one. */
+    public static List<String> namesOf(Option<?> option) {
+        return switch (option.name()) {
+            case "--help" -> List.of("-h", "--help");
+            case "--version" -> List.of("-V", "--version");
+            default -> List.of(option.name());
+        };
+    }
+
+    private String unknown(String argument) {
+        String word = firstLine(argument);
+        if (word.startsWith("-")) {
+            String name = word.split("=", 2)[0];
+            List<String> own =
+                    CommandTree.optionsOf(command).stream().map(Option::name).toList();
+            return "unknown option '" + name + "'" + Suggestion.clause(name, own);
+        }
+        Set<String> children = commands.below(command).keySet();
+        return children.isEmpty()
+                ? "unexpected argument '" + word + "'"
+                : "unknown command '" + word + "'" + suggestion(word, children);
+    }
+
+    /** People also leave out the first word of a command, or the dashes of an option. */
+    private String suggestion(String word, Set<String> children) {
+        return Stream.concat(
+                        commands.all().stream().map(it -> it.usage().name()).filter(it -> it.endsWith(" " + word)),
+                        CommandTree.optionsOf(command).stream()
+                                .map(Option::name)
+                                .filter(("--" + word)::equals))
+                .findFirst()
+                .map(it -> "; did you mean " + it + "?")
+                .orElseGet(() -> Suggestion.clause(word, children));
+    }
+
+    private static String firstLine(String text) {
+        return text.lines().findFirst().orElse("");
+    }
+}

@@ -1,0 +1,66 @@
+package io.etcdaws.platform.cli;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.Json;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What a command prints at its end, for people and for programs.
+ *
+ * @param text whole lines; may be empty
+ * @param problem why the command fails although it has a result; the log gets it
+ */
+public record Report(String text, JsonElement json, ExitCode exitCode, Optional<String> problem) {
+    /** Of a command that has printed all that it has to say. */
+    public static final Report NOTHING = new Report("", new JsonObject(), ExitCode.DONE, Optional.empty());
+
+    /** The value is a record, a map, a list or a {@link JsonElement}. Its fields must not be {@code Optional}. */
+    public static Report of(String text, Object value) {
+        String lines = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
+        return new Report(lines, Json.tree(value), ExitCode.DONE, Optional.empty());
+    }
+
+    public static Report of(List<String> lines, Object value) {
+        return of(String.join("\n", lines), value);
+    }
+
+    /** For a failure that the report itself explains. */
+    public Report withExitCode(ExitCode code) {
+        return new Report(text, json, code, problem);
+    }
+
+    public Report failing(ExitCode code, String why) {
+        return new Report(text, json, code, Optional.of(why));
+    }
+
+    public Report failing(IOException failure) {
+        return failing(ExitCode.of(failure), FileErrors.describe(failure));
+    }
+
+    Report ofDryRun() {
+        JsonObject marked = json.getAsJsonObject().deepCopy();
+        marked.addProperty("dryRun", true);
+        return new Report(text + "nothing was changed\n", marked, exitCode, problem);
+    }
+
+    public String as(OutputFormat format) {
+        if (format == OutputFormat.TEXT) {
+            return text;
+        }
+        if (format == OutputFormat.JSON_STREAM && json.isJsonArray()) {
+            return json.getAsJsonArray().asList().stream().map(Json::text).collect(Collectors.joining());
+        }
+        JsonElement document = json.deepCopy();
+        if (document instanceof JsonObject object && problem.isPresent()) {
+            object.addProperty("error", problem.get());
+            object.addProperty("exitCode", exitCode.code());
+        }
+        return Json.text(document);
+    }
+}

@@ -1,0 +1,141 @@
+package io.etcdaws.platform.cli;
+
+import io.etcdaws.logging.Logging;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.Settings;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** One run of a command. It reads the settings and starts actors only if the command needs them, and ends what it started. */
+public final class Session implements AutoCloseable {
+    private final Invocation invocation;
+    private final CommandTree commands;
+    private final Map<String, String> environment;
+    private final Terminal terminal;
+    private final Deque<Closeable> opened = new ArrayDeque<>();
+    private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+    private @Nullable Settings settings;
+    private @Nullable ActorSystem<Void> system;
+
+    Session(Invocation invocation, CommandTree commands, Map<String, String> environment, Terminal terminal) {
+        this.invocation = invocation;
+        this.commands = commands;
+        this.environment = environment;
+        this.terminal = terminal;
+    }
+
+    public Invocation invocation() {
+        return invocation;
+    }
+
+    public CommandTree commands() {
+        return commands;
+    }
+
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    /** From here on only warnings are logged, because the results are on standard output. */
+    public Settings settings() {
+        return settingsFor(Optional.empty());
+    }
+
+    /** With a group, this machine looks at it from outside, as a proxy does. The first call decides. */
+    public Settings settingsFor(Optional<String> group) {
+        if (settings == null) {
+            Overrides overrides =
+                    Overrides.observing(invocation.value(Options.CONFIG), invocation.value(Options.TIMEOUT));
+            settings = Settings.load(overrides.lookingAt(group), environment);
+            Logging.applyForCommand(settings.log());
+        }
+        return settings;
+    }
+
+    /** The one object of this type that all steps of the command share. */
+    public <T> T shared(Class<T> type, Function<Session, T> create) {
+        T found = Optional.ofNullable(shared.get(type)).map(type::cast).orElseGet(() -> create.apply(this));
+        shared.put(type, found);
+        return found;
+    }
+
+    public ActorSystem<?> system() {
+        return system(settings());
+    }
+
+    /** Clients for any API of AWS, with the network and the metadata service of these settings. */
+    public AwsClients aws(Settings used) {
+        AwsClients clients = new AwsClients(system(used), used.aws());
+        atEnd(clients::close);
+        return clients;
+    }
+
+    private ActorSystem<Void> system(Settings used) {
+        if (system == null) {
+            LoggerFactory
+                    .getILoggerFactory(); // Otherwise Pekko's threads log while SLF4J starts, and it warns of that.
+            system = used.start(Behaviors.empty());
+            atEnd(system::terminate);
+        }
+        return system;
+    }
+
+    /** Reports progress. */
+    public void say(String line) {
+        terminal.dialog(invocation.output()).println(line);
+    }
+
+    /** Shows that a step goes on, until it ends. */
+    public Progress progress(String label) {
+        return new Progress(label, terminal.errors(), terminal.isInteractive()).start();
+    }
+
+    /** Asks a question that has the answers yes and no. */
+    public boolean confirm(String question) throws CommandFailed {
+        PrintStream dialog = terminal.dialog(invocation.output());
+        dialog.print(question + " [y/N] ");
+        dialog.flush();
+        String answer = terminal.readLine()
+                .orElseThrow(
+                        () -> new CommandFailed(
+                                ExitCode.CONFIGURATION,
+                                "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed"));
+        return answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?");
+    }
+
+    /** Closes something when the command ends, for example a temporary file of its plan. The last one is closed first. */
+    public void atEnd(Closeable resource) {
+        opened.push(resource);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!opened.isEmpty()) {
+            Closeable last = opened.pop();
+            try {
+                last.close();
+            } finally {
+                close();
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.etcdaws.platform.config;
+
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The variables in {@code etcd-aws.env}. It reads them as systemd's {@code EnvironmentFile=} does, and also accepts {@code
+ * export} and a byte order mark. Messages name the line but never a value, which may be a password.
+ *
+ * @param assignments in the order of the file; the last one of a name counts
+ * @param warnings about lines that may not mean what their author wanted
+ */
+public record EnvironmentFile(List<Assignment> assignments, List<String> warnings) {
+    private static final int LARGEST_BYTES = 64 * LimitedFile.KIB;
+
+    public record Assignment(String name, String value) {}
+
+    /** Any problem causes a {@link ConfigurationException}. */
+    public static EnvironmentFile read(Path file) {
+        try {
+            return parse(file.toString(), LimitedFile.readBytes(file, LARGEST_BYTES));
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot read the settings: " + e.getMessage());
+        }
+    }
+
+    /** The name of the file is for messages. */
+    public static EnvironmentFile parse(String file, byte[] content) {
+        return new EnvironmentFileParser(file, TextFile.decode(content)).parse();
+    }
+}

@@ -1,0 +1,141 @@
+package io.etcdaws.platform.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.etcdaws.model.Policy;
+import io.etcdaws.platform.aws.AwsSettings;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import io.etcdaws.platform.files.LimitedFile;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * All settings, checked. {@code application.conf} explains them.
+ *
+ * @param etcdLog the file with the output of etcd; empty if that is in the journal
+ * @param watchInterval the pause between two reads of the notices in the instance metadata
+ * @param libraries the settings of Pekko
+ * @param warnings allowed but questionable settings
+ */
+public record Settings(
+        Policy policy,
+        PeersFileSettings peersFile,
+        Optional<ChangeCommand> changeCommand,
+        DataDirectoryPart dataDirectory,
+        Optional<Path> etcdLog,
+        EtcdSettings etcd,
+        AwsSettings aws,
+        Duration watchInterval,
+        ReconcileSettings reconcile,
+        Duration compareIntervalPerGigabyte,
+        SnapshotPart snapshots,
+        ChangesPart changes,
+        Optional<InetSocketAddress> managementAddress,
+        LogPart log,
+        Config libraries,
+        List<String> warnings) {
+
+    /** The limit for the configuration file, together with all that it includes. A dense file of 256 KiB would fill the heap. */
+    public static final int LARGEST_FILE_BYTES = 64 * LimitedFile.KIB;
+
+    /** etcd's data directory, and who has named it. */
+    public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {
+        public boolean configured() {
+            return origin != EtcdData.Origin.DEFAULT;
+        }
+
+        public EtcdData data() {
+            return new EtcdData(path, origin, log);
+        }
+    }
+
+    /**
+     * Where snapshots are kept.
+     *
+     * @param location {@code s3://bucket/prefix} or {@code file:///directory}; empty if none are saved
+     * @param endpoint of an S3-compatible store; empty for AWS
+     */
+    public record SnapshotPart(Optional<URI> location, Duration interval, Optional<URI> endpoint) {}
+
+    /**
+     * The recording of changes.
+     *
+     * @param interval empty if it is switched off
+     * @param retention empty if the setting is ambiguous
+     */
+    public record ChangesPart(Optional<Duration> interval, Optional<Duration> retention) {
+        public static final String NO_PRUNING =
+                "nothing is pruned while changes.retention is ambiguous: " + Durations.MINUTES_OR_MONTHS;
+    }
+
+    public record LogPart(Level level, LogFormat format) {}
+
+    public enum LogFormat {
+        TEXT,
+        JSON
+    }
+
+    public Settings {
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Starts an actor system with the settings of the libraries. */
+    public <T> ActorSystem<T> start(Behavior<T> guardian) {
+        try {
+            return ActorSystem.create(guardian, "etcd-aws", libraries);
+        } catch (Exception e) {
+            throwIfPekkoIsMisconfigured(e);
+            throw e;
+        }
+    }
+
+    /** Explains a failure if the section {@code pekko} caused it. Pekko reads much of it late. */
+    public static void throwIfPekkoIsMisconfigured(Throwable failure) {
+        for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConfigException
+                    || cause instanceof org.apache.pekko.ConfigurationException
+                    || cause instanceof NumberFormatException
+                    || cause instanceof ClassNotFoundException) {
+                String reason =
+                        cause instanceof ClassNotFoundException ? cause.toString() : String.valueOf(cause.getMessage());
+                throw new ConfigurationException("the section pekko in the file of --config is invalid: " + reason);
+            }
+        }
+    }
+
+    /** Any invalid setting causes a {@link ConfigurationException}. */
+    public static Settings load(Overrides overrides, Map<String, String> environment) {
+        Optional<ConfigurationFile> file = overrides.file().map(ConfigurationFile::converting);
+        try {
+            return load(file, overrides, environment);
+        } catch (ConfigurationException problem) {
+            if (overrides.mode() == ReconcileSettings.Mode.PLAN
+                    || file.filter(ConfigurationFile::wasConverted).isEmpty()) {
+                throw problem;
+            }
+            // Earlier releases did not see the lines after a comment in such a file, and etcd must still start.
+            try {
+                return load(file.map(it -> it.unconverted(problem)), overrides, environment);
+            } catch (ConfigurationException e) {
+                throw problem;
+            }
+        }
+    }
+
+    private static Settings load(
+            Optional<ConfigurationFile> file, Overrides overrides, Map<String, String> environment) {
+        NetworkSettings network = new NetworkSettings(environment, System.getProperties());
+        return new SettingsLoader(new SettingsSources().read(file, overrides, environment), network).load(overrides);
+    }
+}

@@ -1,0 +1,206 @@
+package io.etcdaws.platform.datadir;
+
+import io.etcdaws.platform.files.Bbolt;
+import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.ProtobufReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAccumulator;
+
+/** Reads etcd's database, a bbolt file, without etcd. It reads only the pages that it needs. */
+public final class DatabaseFile implements Closeable {
+    public static final String IN_DATA_DIRECTORY = "member/snap/db";
+
+    private static final int PAGE_HEADER_BYTES = 16;
+    private static final int ELEMENT_BYTES = 16;
+    private static final int BRANCH = 1;
+    private static final int LEAF = 2;
+
+    /** A bucket's value begins with its root page and a counter. Without a root page, its only leaf follows. */
+    private static final int BUCKET_HEADER_BYTES = 16;
+
+    private static final int LARGEST_COPIED_BYTES = 1024 * 1024;
+
+    /** No tree is that deep, so the pages form a loop. */
+    private static final int DEEPEST = 64;
+
+    /** The revision of an empty database. */
+    private static final long FIRST_REVISION = 1;
+
+    /** Receives the entries of a bucket in the order of their keys. */
+    public interface Visitor {
+        /** Returns whether it wants the next one. */
+        boolean visit(ByteBuffer key, ByteBuffer value) throws IOException;
+    }
+
+    private final Path file;
+    private final FileChannel channel;
+    private final Bbolt.Meta meta;
+
+    public DatabaseFile(Path file) throws IOException {
+        this.file = file;
+        this.meta = Bbolt.newerMeta(file).orElseThrow(() -> damaged(file));
+        this.channel = FileChannel.open(file);
+    }
+
+    /** The revision that etcd has when it starts with this file. A compaction may have removed the last change. */
+    public long revision() throws IOException {
+        LongAccumulator highest = new LongAccumulator(Math::max, FIRST_REVISION);
+        visit("key", true, (key, value) -> {
+            highest.accumulate(key.getLong(0));
+            return false;
+        });
+        return Math.max(highest.get(), compacted());
+    }
+
+    /** The revision before which the history is deleted, or is being deleted; 0 if it is complete. */
+    public long compacted() throws IOException {
+        return Math.max(number("meta", "scheduledCompactRev"), number("meta", "finishedCompactRev"));
+    }
+
+    /** Whether etcd has yet to delete some of the history that it has compacted. */
+    public boolean isCompacting() throws IOException {
+        return number("meta", "finishedCompactRev") < compacted();
+    }
+
+    /** Whether any key existed at a revision that is not compacted. It reads all keys, and etcd must have finished compacting. */
+    public boolean hasKeysAt(long revision) throws IOException {
+        long compacted = compacted();
+        AtomicLong keys = new AtomicLong();
+        visit("key", (position, stored) -> {
+            long at = position.getLong(0);
+            if (at > revision) {
+                return false;
+            }
+            long version = ProtobufReader.numberIn(stored, Field.KEY_VALUE_VERSION);
+            if (at <= compacted ? version > 0 : version == 1) {
+                keys.incrementAndGet();
+            } else if (at > compacted && version == 0) {
+                keys.decrementAndGet();
+            }
+            return true;
+        });
+        return keys.get() != 0;
+    }
+
+    public boolean requiresLogin() throws IOException {
+        return number("auth", "authEnabled") != 0;
+    }
+
+    /** Counts the changes of users and roles. */
+    public long authRevision() throws IOException {
+        return number("auth", "authRevision");
+    }
+
+    /** The index of the last log entry that it contains; 0 if it does not say. */
+    public long appliedEntry() throws IOException {
+        return number("meta", "consistent_index");
+    }
+
+    /** Empty before the cluster has agreed on one. */
+    public String clusterVersion() throws IOException {
+        StringBuilder version = new StringBuilder();
+        visit("cluster", (key, value) -> {
+            if (key.equals(StandardCharsets.ISO_8859_1.encode("clusterVersion"))) {
+                version.append(StandardCharsets.ISO_8859_1.decode(value));
+            }
+            return true;
+        });
+        return version.toString();
+    }
+
+    /** The number or the flag with which a value begins; 0 if there is none. */
+    private long number(String bucket, String name) throws IOException {
+        ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(name);
+        AtomicLong number = new AtomicLong();
+        visit(bucket, (key, value) -> {
+            if (key.equals(wanted)) {
+                number.set(value.limit() == 1 ? value.get(0) : value.getLong(0));
+            }
+            return true;
+        });
+        return number.get();
+    }
+
+    /** Visits a bucket, such as {@code key} or {@code alarm}. One that does not exist is empty. */
+    public void visit(String bucket, Visitor visitor) throws IOException {
+        visit(bucket, false, visitor);
+    }
+
+    private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
+        ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
+        try {
+            walk(page(meta.root()), false, 0, (name, value) -> {
+                if (name.equals(wanted)) {
+                    long top = value.order(ByteOrder.LITTLE_ENDIAN).getLong(0);
+                    ByteBuffer inline = value.slice(BUCKET_HEADER_BYTES, value.limit() - BUCKET_HEADER_BYTES);
+                    walk(top == 0 ? inline : page(top), backwards, 0, visitor);
+                }
+                return true;
+            });
+        } catch (IndexOutOfBoundsException e) {
+            throw damaged(file);
+        }
+    }
+
+    private boolean walk(ByteBuffer page, boolean backwards, int depth, Visitor visitor) throws IOException {
+        int kind = page.order(ByteOrder.LITTLE_ENDIAN).getShort(8);
+        int count = Short.toUnsignedInt(page.getShort(10));
+        if ((kind != BRANCH && kind != LEAF) || depth == DEEPEST) {
+            throw damaged(file);
+        }
+        for (int done = 0; done < count; done++) {
+            int element = PAGE_HEADER_BYTES + ELEMENT_BYTES * (backwards ? count - 1 - done : done);
+            boolean goesOn = kind == BRANCH
+                    ? walk(page(page.getLong(element + 8)), backwards, depth + 1, visitor)
+                    : visitEntry(page, element, visitor);
+            if (!goesOn) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean visitEntry(ByteBuffer leaf, int element, Visitor visitor) throws IOException {
+        int key = element + leaf.getInt(element + 4);
+        int keyBytes = leaf.getInt(element + 8);
+        return visitor.visit(leaf.slice(key, keyBytes), leaf.slice(key + keyBytes, leaf.getInt(element + 12)));
+    }
+
+    /** A page with those that it overflows into. A large one is mapped, because the heap may be too small for it. */
+    private ByteBuffer page(long id) throws IOException {
+        long start = id * meta.pageBytes();
+        ByteBuffer page = ByteBuffer.allocate(meta.pageBytes()).order(ByteOrder.LITTLE_ENDIAN);
+        if (start <= 0 || channel.read(page, start) < meta.pageBytes() || page.getLong(0) != id) {
+            throw damaged(file);
+        }
+        long bytes = (Integer.toUnsignedLong(page.getInt(12)) + 1) * meta.pageBytes();
+        if (start + bytes > channel.size() || bytes > Integer.MAX_VALUE) {
+            throw damaged(file);
+        }
+        if (bytes == meta.pageBytes()) {
+            return page;
+        }
+        if (bytes > LARGEST_COPIED_BYTES) {
+            return channel.map(FileChannel.MapMode.READ_ONLY, start, bytes);
+        }
+        ByteBuffer whole = ByteBuffer.allocate((int) bytes);
+        channel.read(whole, start);
+        return whole;
+    }
+
+    private static DamagedSnapshot damaged(Path file) {
+        return new DamagedSnapshot(file.toString(), "a page of its database is not valid");
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

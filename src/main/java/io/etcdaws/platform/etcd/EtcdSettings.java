@@ -1,0 +1,50 @@
+package io.etcdaws.platform.etcd;
+
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The settings for connections to etcd. {@code application.conf} explains them, and {@code config} has checked them. */
+public record EtcdSettings(
+        String clientScheme,
+        String peerScheme,
+        int clientPort,
+        Optional<Integer> clientHttpPort,
+        int peerPort,
+        ApiChoice api,
+        Optional<Path> caFile,
+        Optional<Path> certFile,
+        Optional<Path> keyFile,
+        boolean insecureSkipVerify,
+        Optional<String> username,
+        Optional<Path> passwordFile,
+        Optional<Path> tokenFile,
+        Duration probeTimeout,
+        Duration changeTimeout) {
+    public enum ApiChoice {
+        /** v3 if the member supports it, otherwise v2. */
+        AUTO,
+        V3,
+        V2
+    }
+
+    public Endpoint endpoint(Address address) {
+        return new Endpoint(
+                address,
+                clientScheme + "://" + address.inUrl() + ":" + clientPort,
+                peerScheme + "://" + address.inUrl() + ":" + peerPort);
+    }
+
+    /** Where a member answers HTTP. Members advertise their client port, even if it serves only gRPC. */
+    public String httpUrlOf(Endpoint member) {
+        return clientHttpPort
+                .map(port -> member.clientUrl().replaceFirst(":" + clientPort + "$", ":" + port))
+                .orElse(member.clientUrl());
+    }
+
+    public boolean usesTls() {
+        return clientScheme.equals("https") || peerScheme.equals("https");
+    }
+}

@@ -1,0 +1,106 @@
+package io.etcdaws.platform.etcd.client;
+
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.ClientTransport;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
+import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
+
+/**
+ * The connections with one set of credentials. Thread-safe.
+ *
+ * <p>Connections are reused between rounds, because creating them costs most of a round. A connection that failed is
+ * never reused.
+ */
+final class Connections {
+    private final ActorSystem<?> system;
+    private final OutgoingConnectionBuilder builder;
+    private final ClientConnectionSettings settings;
+    private final Credentials credentials;
+    private final Deque<Connection> idle = new ArrayDeque<>();
+    private volatile Optional<String> token;
+    private boolean closed;
+
+    Connections(ActorSystem<?> system, Credentials credentials) {
+        this.system = system;
+        this.credentials = credentials;
+        this.token = credentials.tokens().stream().findFirst();
+        this.builder = Http.get(system).connectionTo("localhost");
+        ClientConnectionSettings defaults = ClientConnectionSettings.create(system.classicSystem());
+        this.settings = defaults
+                // Headers are only needed as text.
+                .withParserSettings(defaults.getParserSettings().withModeledHeaderParsing(false))
+                // The caller has its own, shorter timeout.
+                .withConnectingTimeout(Connection.LONGER_THAN_ANY_DEADLINE)
+                .withIdleTimeout(Connection.LONGER_THAN_ANY_DEADLINE);
+    }
+
+    ActorSystem<?> system() {
+        return system;
+    }
+
+    Credentials credentials() {
+        return credentials;
+    }
+
+    OutgoingConnectionBuilder builderFor(String baseUrl, ClientTransport transport) {
+        URI url = URI.create(baseUrl);
+        return builder.toHost(url.getHost().replaceAll("[\\[\\]]", ""))
+                .toPort(url.getPort())
+                .withCustomHttpsConnectionContext(ConnectionContext.httpsClient(credentials::engineFor))
+                .withClientConnectionSettings(settings.withTransport(transport));
+    }
+
+    synchronized Optional<Connection> takeIdle(String baseUrl) {
+        idle.removeIf(connection -> !connection.isOpen());
+        Optional<Connection> found =
+                idle.stream().filter(it -> it.baseUrl().equals(baseUrl)).findFirst();
+        found.ifPresent(idle::remove);
+        return found;
+    }
+
+    synchronized void keep(Connection connection) {
+        if (closed) {
+            connection.close();
+        } else {
+            idle.push(connection);
+        }
+    }
+
+    synchronized void close() {
+        closed = true;
+        idle.forEach(Connection::close);
+        idle.clear();
+    }
+
+    /** The token that is sent with each call. */
+    Optional<String> token() {
+        return token;
+    }
+
+    void useToken(String accepted) {
+        token = Optional.of(accepted);
+    }
+
+    void forgetToken() {
+        token = Optional.empty();
+    }
+
+    /**
+     * Uses another token in place of one that a member refused; empty if there is none. While etcd's key for tokens is
+     * replaced, a member accepts either that of the old key or that of the new one.
+     */
+    Optional<String> replaceToken(Optional<String> refused) {
+        Optional<String> other = credentials.tokens().stream()
+                .filter(it -> !Optional.of(it).equals(refused))
+                .findFirst();
+        other.ifPresent(this::useToken);
+        return other;
+    }
+}

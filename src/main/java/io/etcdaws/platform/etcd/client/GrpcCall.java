@@ -1,0 +1,150 @@
+package io.etcdaws.platform.etcd.client;
+
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.files.BulkInputStream;
+import io.etcdaws.platform.os.Threads;
+import io.etcdaws.platform.protobuf.ProtobufWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.http.javadsl.ClientTransport;
+import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * One of etcd's gRPC calls whose answers are a stream. The JSON gateway offers them, too, but is five times as slow, and spends that time
+ * on etcd's processors.
+ *
+ * @param method such as {@code Watch/Watch}
+ * @param longestSilence after which reading fails
+ */
+record GrpcCall(
+        Connections connections, String baseUrl, String method, Duration longestSilence, ClientTransport transport) {
+    private static final Duration LONGEST_START = Duration.ofMinutes(1);
+
+    GrpcCall(Connections connections, String baseUrl, String method, Duration longestSilence) {
+        this(connections, baseUrl, method, longestSilence, ClientTransport.TCP());
+    }
+
+    /** Starts the call. The stream has the answers, each after a byte of flags and its length. It must be closed. */
+    CompletionStage<InputStream> start(ProtobufWriter message, Optional<String> token) {
+        byte[] frame = ByteBuffer.allocate(1 + Integer.BYTES + message.size())
+                .put((byte) 0)
+                .putInt(message.size())
+                .put(message.toBytes())
+                .array();
+        HttpRequest request = HttpRequest.POST(url())
+                .addHeader(RawHeader.create("te", "trailers"))
+                .withEntity(HttpEntities.create(ContentTypes.parse("application/grpc"), frame));
+        HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
+                .orElse(request);
+        CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, transport);
+        // The connection lasts until its requests have ended, so one that never comes keeps it open.
+        var connection = Source.single(authorized)
+                .concatMat(Source.<HttpRequest>maybe(), Keep.right())
+                .via(baseUrl.startsWith("https:") ? builder.http2() : builder.http2WithPriorKnowledge())
+                .toMat(Sink.foreach(response::complete), Keep.both())
+                .run(connections.system());
+        connection
+                .second()
+                .whenComplete((done, failure) -> response.completeExceptionally(new EtcdException(
+                        Kind.BROKEN,
+                        label() + ": " + (failure == null ? "the connection was closed" : failure.getMessage()))));
+        Runnable disconnect = () -> connection.first().complete(Optional.empty());
+        return response.orTimeout(LONGEST_START.toSeconds(), TimeUnit.SECONDS)
+                .thenApply(answer -> {
+                    requireSuccess(answer.getHeaders());
+                    return closing(bytes(answer), disconnect);
+                })
+                .whenComplete((stream, failure) -> {
+                    if (failure != null) {
+                        disconnect.run();
+                    }
+                });
+    }
+
+    private static InputStream closing(InputStream stream, Runnable disconnect) {
+        return new BulkInputStream() {
+            @Override
+            public int read(byte[] into, int from, int length) throws IOException {
+                try {
+                    return stream.read(into, from, length);
+                } catch (Exception e) {
+                    // Pekko clears the interrupt, and throws it bare or as a failure of the stream.
+                    if (e instanceof InterruptedException || e.getCause() instanceof InterruptedException) {
+                        throw Threads.cancelled();
+                    }
+                    throw e;
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                stream.close();
+                disconnect.run();
+            }
+        };
+    }
+
+    private String url() {
+        return baseUrl + "/etcdserverpb." + method;
+    }
+
+    private String label() {
+        return "POST " + url();
+    }
+
+    private InputStream bytes(HttpResponse answer) {
+        Source<ByteString, ?> bytes = answer.entity() instanceof HttpEntity.Chunked chunked
+                ? chunked.getChunks().map(this::content)
+                : answer.entity().getDataBytes();
+        return bytes.filter(part -> !part.isEmpty())
+                .runWith(StreamConverters.asInputStream(longestSilence), connections.system());
+    }
+
+    /** etcd reports an error of the stream after the data. */
+    private ByteString content(HttpEntity.ChunkStreamPart part) {
+        if (part.isLastChunk()) {
+            requireSuccess(part.getTrailerHeaders());
+        }
+        return part.data();
+    }
+
+    private void requireSuccess(Iterable<HttpHeader> headers) {
+        String status = header(headers, "grpc-status").orElse("0");
+        if (!status.equals("0")) {
+            String message = header(headers, "grpc-message")
+                    .map(text -> URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8))
+                    .orElse("gRPC status " + status);
+            throw Refusals.of(new HttpReply(label(), 200, Optional.empty(), Optional.empty(), message));
+        }
+    }
+
+    private static Optional<String> header(Iterable<HttpHeader> headers, String name) {
+        return StreamSupport.stream(headers.spliterator(), false)
+                .filter(header -> header.is(name))
+                .map(HttpHeader::value)
+                .findFirst();
+    }
+}

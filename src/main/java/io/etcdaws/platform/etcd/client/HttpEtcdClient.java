@@ -1,0 +1,330 @@
+package io.etcdaws.platform.etcd.client;
+
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.MemberStatus;
+import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.client.Conversation.Purpose;
+import io.etcdaws.platform.etcd.client.MembersApi.Dialect;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.protobuf.ProtobufWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Talks to etcd over HTTP, through the JSON gateway of the v3 API or the v2 API. Thread-safe.
+ *
+ * <p>Read requests reuse connections; changes use new ones.
+ */
+public final class HttpEtcdClient implements MaintenanceClient {
+    private static final int MOST_DIALECTS = 200;
+    private static final Duration SILENCE_OF_A_SNAPSHOT = Duration.ofMinutes(1);
+
+    private static final Duration FOR_A_QUORUM = Duration.ofSeconds(1);
+    private static final long SMALL_DATABASE_BYTES = 16_000_000;
+
+    private final EtcdSettings settings;
+    private final Map<String, Dialect> dialects = new ConcurrentHashMap<>();
+    private final Set<ClusterId> restored = ConcurrentHashMap.newKeySet();
+    private volatile Connections connections;
+
+    public HttpEtcdClient(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
+        this.settings = settings;
+        this.connections = new Connections(system, credentials);
+    }
+
+    /** Uses these credentials from the next call on. */
+    public void use(Credentials credentials) {
+        Connections before = connections;
+        if (!before.credentials().equals(credentials)) {
+            connections = new Connections(before.system(), credentials);
+            before.close();
+        }
+    }
+
+    @Override
+    public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
+        return ask(withMargin(deadline), it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer)).run());
+    }
+
+    @Override
+    public CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+        VersionReply version =
+                new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
+        return ask(
+                        withMargin(deadline),
+                        conversation -> clientPort(conversation, peer).find(version))
+                .handle((found, failure) -> failure == null && found.status().confirms(before)
+                        ? before.at(found.status().index(), found.status().database())
+                        : new PeerState.Silent("its status is not confirmed"));
+    }
+
+    /**
+     * The revision of a member's data, also if its cluster has no quorum; empty before etcd 3.4. etcd reads all of its database for this, a
+     * second for each GB or longer.
+     */
+    public CompletionStage<OptionalLong> revision(Endpoint of) {
+        return ask(LONGEST_CALL, conversation -> peerPort(conversation, of).revision());
+    }
+
+    /** Leaves time to report what is known. */
+    private static Duration withMargin(Duration deadline) {
+        Duration tenth = deadline.dividedBy(10);
+        Duration most = Duration.ofMillis(200);
+        return deadline.minus(tenth.compareTo(most) < 0 ? tenth : most);
+    }
+
+    @Override
+    public CompletionStage<MemberList> members(Endpoint via, boolean quorumRead) {
+        return call(via, api -> api.members(quorumRead));
+    }
+
+    @Override
+    public CompletionStage<List<Member>> change(Endpoint via, MembershipChange change) {
+        return call(via, change::accept);
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+        return call(leader, api -> api.transferLeadership(target));
+    }
+
+    @Override
+    public Duration lockLasts() {
+        Duration threeCalls = settings.changeTimeout().multipliedBy(3);
+        return threeCalls.compareTo(SHORTEST_LOCK) > 0 ? threeCalls : SHORTEST_LOCK;
+    }
+
+    @Override
+    public CompletionStage<LockAttempt> lock(Endpoint via, String holder) {
+        return lock(via, holder, lockLasts());
+    }
+
+    @Override
+    public CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive) {
+        return call(via, api -> api.lock(holder, timeToLive));
+    }
+
+    @Override
+    public CompletionStage<Void> unlock(Endpoint via, Lock lock) {
+        return call(via, api -> {
+            if (api.dialect().api() != lock.api()) {
+                throw new EtcdException(Kind.UNSUPPORTED, via + " no longer supports the " + lock.api() + " API");
+            }
+            return api.unlock(lock);
+        });
+    }
+
+    /** See {@link ChangeSource#confirmed}. */
+    CompletionStage<ChangeSource.Confirmed> confirmed(Endpoint via) {
+        return read(via, FOR_A_QUORUM, V3Api::confirmed);
+    }
+
+    @Override
+    public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
+        Instant asked = Instant.now();
+        return Stages.optional(confirmed(via))
+                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
+    }
+
+    /** The revision is read first, so that the snapshot holds at least what it says. */
+    private CompletionStage<MemberSnapshot> stream(Endpoint via) {
+        return call(via, api -> v3(api, via).status().thenCompose(status -> snapshot(v3(api, via), status)));
+    }
+
+    private static CompletionStage<MemberSnapshot> snapshot(V3Api api, MemberStatus status) {
+        GrpcCall call = new GrpcCall(
+                api.conversation().connections(), api.grpcUrl(), "Maintenance/Snapshot", SILENCE_OF_A_SNAPSHOT);
+        String version = api.dialect().version().text();
+        CompletionStage<MemberList> members = api.members(false);
+        CompletionStage<Optional<String>> token = api.token();
+        return members.thenCompose(list -> token.thenCompose(it -> call.start(new ProtobufWriter(), it))
+                .thenApply(data -> new MemberSnapshot(
+                        status.cluster(),
+                        status.self(),
+                        list.members(),
+                        version,
+                        status.revision(),
+                        new SnapshotStream(data))));
+    }
+
+    @Override
+    public CompletionStage<Void> preload(Endpoint of, Duration deadline) {
+        return read(of, V3Api::status)
+                .thenCompose(status -> status.database().inUse() < SMALL_DATABASE_BYTES
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : call(of, deadline, api -> v3(api, of).readDatabase()))
+                .exceptionally(failure -> null);
+    }
+
+    @Override
+    public CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
+        return ask(deadline, conversation -> peerPort(conversation, via).hash(revision));
+    }
+
+    @Override
+    public CompletionStage<MemberStatus> status(Endpoint of) {
+        return call(of, api -> v3(api, of).status());
+    }
+
+    @Override
+    public CompletionStage<List<String>> keys(Endpoint via, String prefix) {
+        return call(via, api -> v3(api, via).keys(prefix));
+    }
+
+    @Override
+    public CompletionStage<Void> put(Endpoint via, String key, String value) {
+        return call(via, api -> v3(api, via).put(key, value));
+    }
+
+    @Override
+    public CompletionStage<Void> delete(Endpoint via, String key) {
+        return call(via, api -> v3(api, via).delete(key));
+    }
+
+    @Override
+    public CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
+        return call(via, api -> v3(api, via).corruptMembers());
+    }
+
+    @Override
+    public CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
+        return call(via, api -> v3(api, via).endCorrupt(members));
+    }
+
+    @Override
+    public CompletionStage<Void> defragment(Endpoint via) {
+        return call(via, LONGEST_CALL, api -> v3(api, via).defragment());
+    }
+
+    @Override
+    public CompletionStage<Void> endNoSpace(Endpoint via) {
+        return call(via, api -> v3(api, via).endNoSpace());
+    }
+
+    /** Clears the alarms of all members but one. */
+    public CompletionStage<Void> endAlarmsOfOthers(Endpoint via, MemberId own) {
+        return call(via, api -> v3(api, via).endAlarmsOfOthers(own));
+    }
+
+    @Override
+    public CompletionStage<MemberMetrics> metrics(Endpoint of) {
+        return ask(settings.changeTimeout(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
+    }
+
+    @Override
+    public CompletionStage<Long> received(Endpoint by, MemberId from) {
+        return metrics(by).thenApply(metrics -> metrics.receivedFrom(from));
+    }
+
+    @Override
+    public ChangeSource changesOf(Endpoint member) {
+        return new HttpChangeSource(this, member);
+    }
+
+    /**
+     * Why a scratch etcd denies this node the rights of root, if it does. A token is not tried, because that etcd does not know how the
+     * cluster signs them.
+     */
+    public CompletionStage<Optional<String>> whyDenied(Endpoint scratch) {
+        if (!connections.credentials().tokens().isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        // The token of one etcd makes another one wait for the index in it.
+        HttpEtcdClient apart = new HttpEtcdClient(connections.system(), settings, connections.credentials());
+        return apart.call(scratch, LONGEST_CALL, api -> v3(api, scratch).requireRoot())
+                .handle((done, failure) -> Optional.ofNullable(failure)
+                        .map(EtcdException::of)
+                        .filter(it -> it.kind() == Kind.DENIED)
+                        .map(EtcdException::detail));
+    }
+
+    /** Gives a scratch etcd the raft message in a file, as a peer would. */
+    public CompletionStage<Void> deliver(Endpoint scratch, ClusterId cluster, Path message) {
+        return ask(LONGEST_CALL, conversation -> peerPort(conversation, scratch).deliver(cluster, message));
+    }
+
+    /** A call of the v3 API that changes nothing, and so reuses a connection. */
+    <T> CompletionStage<T> read(Endpoint via, Function<V3Api, CompletionStage<T>> request) {
+        return read(via, settings.changeTimeout(), request);
+    }
+
+    private <T> CompletionStage<T> read(Endpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
+        return ask(
+                deadline,
+                conversation ->
+                        api(clientPort(conversation, via), via).thenCompose(api -> request.apply(v3(api, via))));
+    }
+
+    private static V3Api v3(MembersApi api, Endpoint via) {
+        if (api instanceof V3Api v3) {
+            return v3;
+        }
+        throw new EtcdException(Kind.UNSUPPORTED, via + " speaks only etcd's v2 API, which cannot do this");
+    }
+
+    private <T> CompletionStage<T> call(Endpoint via, Function<MembersApi, CompletionStage<T>> request) {
+        return call(via, settings.changeTimeout(), request);
+    }
+
+    private <T> CompletionStage<T> call(
+            Endpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
+        Conversation conversation = new Conversation(connections, Purpose.CHANGE, deadline);
+        return api(clientPort(conversation, via), via).thenCompose(request).whenComplete((answer, failure) -> {
+            conversation.close();
+            if (failure != null && EtcdException.of(failure).kind() == Kind.UNSUPPORTED) {
+                // The member may run another version now.
+                dialects.remove(via.clientUrl());
+            }
+        });
+    }
+
+    private CompletionStage<MembersApi> api(ClientPort port, Endpoint via) {
+        Dialect known = dialects.get(via.clientUrl());
+        if (known != null) {
+            return CompletableFuture.completedFuture(port.speaking(known));
+        }
+        return port.version().thenCompose(port::find).thenApply(found -> {
+            if (dialects.size() >= MOST_DIALECTS) {
+                // Limits the cache; finding out again costs two requests.
+                dialects.clear();
+            }
+            dialects.put(via.clientUrl(), found.api().dialect());
+            return found.api();
+        });
+    }
+
+    private <T> CompletionStage<T> ask(Duration deadline, Function<Conversation, CompletionStage<T>> question) {
+        Conversation conversation = new Conversation(connections, Purpose.QUESTION, deadline);
+        return question.apply(conversation).whenComplete((answer, failure) -> conversation.close());
+    }
+
+    private PeerPort peerPort(Conversation conversation, Endpoint at) {
+        return new PeerPort(conversation, at.peerUrl(), restored);
+    }
+
+    private ClientPort clientPort(Conversation conversation, Endpoint at) {
+        return new ClientPort(conversation, settings.httpUrlOf(at), at.clientUrl(), settings.api());
+    }
+}

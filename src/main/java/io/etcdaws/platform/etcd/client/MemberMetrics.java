@@ -1,0 +1,90 @@
+package io.etcdaws.platform.etcd.client;
+
+import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A member's own metrics. In every version, they include some facts that its API does not report.
+ *
+ * @param values by name, with the labels
+ * @param at the member's clock, in seconds
+ */
+public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
+    private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
+
+    private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
+
+    static MemberMetrics of(HttpReply reply) {
+        Map<String, Double> values = new HashMap<>();
+        reply.body().lines().filter(line -> line.startsWith("etcd_")).forEach(line -> {
+            int end = line.lastIndexOf(' ');
+            values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
+        });
+        return new MemberMetrics(
+                values, reply.date().map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date))));
+    }
+
+    /** How large the database may become, in bytes; empty if there is no limit, or none is reported. */
+    public OptionalLong quota() {
+        double quota = values.getOrDefault("etcd_server_quota_backend_bytes", 0.0);
+        return quota > 0 ? OptionalLong.of((long) quota) : OptionalLong.empty();
+    }
+
+    /** Counts the changes of users and roles. */
+    long authRevision() {
+        return values.getOrDefault("etcd_debugging_auth_revision", 0.0).longValue();
+    }
+
+    /** The index of the last entry of the log that the member has applied. */
+    public long applied() {
+        return values.getOrDefault("etcd_server_proposals_applied_total", 0.0).longValue();
+    }
+
+    public long revision() {
+        return values.getOrDefault("etcd_debugging_mvcc_current_revision", 0.0).longValue();
+    }
+
+    public boolean hasLeader() {
+        return values.getOrDefault("etcd_server_has_leader", 0.0) == 1;
+    }
+
+    /** The members that this one is connected to, in both directions. */
+    public Set<MemberId> connected() {
+        return values.entrySet().stream()
+                .filter(metric -> metric.getValue() > 0)
+                .flatMap(metric -> CONNECTED.matcher(metric.getKey()).results())
+                .map(peer -> MemberId.parseHex(peer.group(1)))
+                .collect(Collectors.toSet());
+    }
+
+    /** The bytes that this member has received from another one. They grow with each heartbeat; {@link #connected} stays for minutes. */
+    long receivedFrom(MemberId other) {
+        return values.getOrDefault("etcd_network_peer_received_bytes_total{From=\"" + other + "\"}", 0.0)
+                .longValue();
+    }
+
+    /** The share of writes to the log that took longer than 128 ms, since etcd started. Members send heartbeats every 100 ms. */
+    public OptionalDouble slowWrites() {
+        return logWrites().filter(it -> it.all() > 0).stream()
+                .mapToDouble(it -> (double) it.slow() / it.all())
+                .findFirst();
+    }
+
+    public Optional<LogWrites> logWrites() {
+        Double fast = values.get(WRITES + "0.128\"}");
+        Double all = values.get(WRITES + "+Inf\"}");
+        return fast == null || all == null
+                ? Optional.empty()
+                : Optional.of(new LogWrites(all.longValue(), all.longValue() - fast.longValue()));
+    }
+}

@@ -1,0 +1,142 @@
+package io.etcdaws.platform.etcd.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Forming;
+import io.etcdaws.model.PeerState.HoldsData;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.etcd.EtcdClient.MemberList;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.etcd.MemberStatus;
+import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.client.ClientPort.Found;
+import io.etcdaws.platform.etcd.client.PeerPort.ClusterInfo;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Probes the client port, and the peer port if that does not answer. {@code EtcdClient#probe} documents the result. */
+record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peerPort) {
+    /** When to ask a second question as well. */
+    private static final Duration LATE = Duration.ofMillis(300);
+
+    /** Any other failure means that something is there, and rejects the request. */
+    private static final Set<Kind> NO_ANSWER = Set.of(Kind.CONNECTION_REFUSED, Kind.NO_CONNECTION, Kind.TIMED_OUT);
+
+    /** Never fails. */
+    CompletionStage<PeerState> run() {
+        CompletableFuture<VersionReply> version = clientPort.version().toCompletableFuture();
+        CompletionStage<PeerState> client =
+                version.thenCompose(clientPort::find).thenCompose(this::readMember);
+        CompletionStage<ClusterInfo> peer = ifFailedOrLate(client, peerPort::readClusterInfo);
+        return client.exceptionallyCompose(failure -> {
+            ClientFailure failed = new ClientFailure(EtcdException.of(failure), !version.isCompletedExceptionally());
+            return peer.handle((info, why) -> why == null ? failed.with(info) : failed.with(EtcdException.of(why)));
+        });
+    }
+
+    /** Asks a second question. Never completes if the first one is answered in time. */
+    private <T> CompletionStage<T> ifFailedOrLate(CompletionStage<?> first, Supplier<CompletionStage<T>> second) {
+        CompletableFuture<Boolean> needed = new CompletableFuture<>();
+        first.whenComplete((answer, failure) -> needed.complete(failure != null));
+        conversation.after(LATE, () -> needed.complete(true));
+        return needed.thenCompose(ask -> ask ? second.get() : new CompletableFuture<>());
+    }
+
+    /** Collects what the member reports in time. */
+    private CompletionStage<PeerState> readMember(Found found) {
+        MembersApi api = found.api();
+        if (found.status().leader().isEmpty()) {
+            // Without a leader, requests that need a quorum would time out.
+            return collect(found, api.members(false), completedFuture(false));
+        }
+        if (!api.dialect().readsThroughQuorum()) {
+            return collect(found, api.members(false), clientPort.healthy());
+        }
+        CompletionStage<MemberList> confirmed = api.members(true);
+        CompletionStage<MemberList> local = ifFailedOrLate(confirmed, () -> api.members(false));
+        CompletionStage<Boolean> healthy = Stages.branch(
+                confirmed,
+                // A list that a quorum has confirmed says the same as etcd's health check, which costs another request.
+                list -> completedFuture(!found.status().database().corrupt()),
+                // These two refusals say nothing about the quorum.
+                why -> why.kind() == Kind.DENIED || why.kind() == Kind.LEARNER
+                        ? clientPort.healthy()
+                        : completedFuture(false));
+        return collect(found, confirmed.exceptionallyCompose(failure -> local), healthy);
+    }
+
+    private static CompletionStage<PeerState> collect(
+            Found found, CompletionStage<MemberList> list, CompletionStage<Boolean> health) {
+        return list.thenApply(MemberList::members)
+                .exceptionally(failure -> List.of())
+                .thenCombine(
+                        health.exceptionally(failure -> false), (members, healthy) -> serving(found, members, healthy));
+    }
+
+    private static Serving serving(Found found, List<Member> members, boolean healthy) {
+        MemberStatus status = found.status();
+        return new Serving(
+                status.cluster(),
+                status.self(),
+                members,
+                status.leader(),
+                healthy,
+                status.learner(),
+                found.api().dialect().version().text(),
+                found.api().dialect().version().cluster(),
+                status.term(),
+                status.index(),
+                status.database(),
+                found.api().dialect().api());
+    }
+
+    /** Combines a failure of the client port with the result of the peer port, as in the table in ARCHITECTURE.md. */
+    private record ClientFailure(EtcdException why, boolean beganToAnswer) {
+        PeerState with(ClusterInfo info) {
+            String detail = why.detail() + "; its peer port reports cluster version " + info.clusterVersion()
+                    + " of cluster " + info.cluster();
+            if (isDecisive()) {
+                return stalledOrRejected(detail, !info.forming());
+            }
+            if (info.forming()) {
+                return new Forming(info.cluster(), info.members());
+            }
+            return why.kind() == Kind.TIMED_OUT
+                    ? new HoldsData(info.cluster(), info.members(), info.clusterVersion())
+                    : new Rejected(
+                            detail + ". etcd runs there, but its client port cannot be reached from this node", true);
+        }
+
+        PeerState with(EtcdException ofPeerPort) {
+            String detail = why.detail() + "; " + ofPeerPort.detail();
+            if (isDecisive()) {
+                return stalledOrRejected(detail, false);
+            }
+            if (why.kind() == Kind.CONNECTION_REFUSED && ofPeerPort.kind() == Kind.CONNECTION_REFUSED) {
+                return new NotServing();
+            }
+            return NO_ANSWER.contains(ofPeerPort.kind()) ? new Silent(detail) : new Rejected(detail);
+        }
+
+        /** Whether the peer port makes no difference. */
+        private boolean isDecisive() {
+            return beganToAnswer || !NO_ANSWER.contains(why.kind());
+        }
+
+        private PeerState stalledOrRejected(String detail, boolean runs) {
+            boolean stalled =
+                    NO_ANSWER.contains(why.kind()) || why.kind() == Kind.BROKEN || why.kind() == Kind.UNDECIDED;
+            return beganToAnswer && stalled ? new Silent(detail, runs) : new Rejected(detail, runs);
+        }
+    }
+}

@@ -1,0 +1,354 @@
+package io.etcdaws.platform.etcd.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdClient;
+import io.etcdaws.platform.etcd.EtcdClient.Lock;
+import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
+import io.etcdaws.platform.etcd.EtcdClient.MemberList;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.etcd.MemberStatus;
+import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.credentials.Credentials.Login;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * etcd's v3 API through its JSON gateway.
+ *
+ * @param grpcUrl the client port, which is not that of the gateway if etcd has a separate HTTP port
+ */
+record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect dialect) implements MembersApi {
+    /** The alarm of a member whose database has reached its quota. Every member reports it. */
+    private static final String NO_SPACE = "NOSPACE";
+
+    private static final String CORRUPT = "CORRUPT";
+
+    /** With the key, its value and a lease. */
+    private static final String PUT_IF_ABSENT = """
+            {
+              "compare": [{"key": "%1$s", "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
+              "success": [{"request_put": {"key": "%1$s", "value": "%2$s", "lease": "%3$s"}}],
+              "failure": [{"request_range": {"key": "%1$s"}}]
+            }
+            """;
+
+    /** It has no condition, so it never takes the branch that deletes. See {@link Refusals#needsTransaction}. */
+    private static final String READ_THROUGH_LOG = """
+            {
+              "success": [{"request_range": {"key": "%s", "range_end": "%s"}}],
+              "failure": [{"request_delete_range": {"key": "%s"}}]
+            }
+            """;
+
+    /** The member answers this without a quorum. */
+    @Override
+    public CompletionStage<MemberStatus> status() {
+        return call("/maintenance/status", new EtcdJson()).thenApply(reply -> reply.readJson(V3Api::statusOf));
+    }
+
+    private static MemberStatus statusOf(EtcdJson answer) {
+        EtcdJson header = answer.object("header");
+        long leader = answer.unsigned("leader");
+        long applied = answer.unsigned("raftAppliedIndex");
+        boolean noSpace = answer.texts("errors").anyMatch(error -> error.contains(NO_SPACE));
+        boolean corrupt = answer.texts("errors").anyMatch(error -> error.contains(CORRUPT));
+        return new MemberStatus(
+                ClusterId.parseDecimal(header.text("cluster_id")),
+                MemberId.parseDecimal(header.text("member_id")),
+                leader == 0 ? Optional.empty() : Optional.of(new MemberId(leader)),
+                answer.isTrue("isLearner"),
+                answer.unsigned("raftTerm"),
+                // etcd before 3.4 does not report the applied index.
+                applied == 0 ? answer.unsigned("raftIndex") : applied,
+                header.unsigned("revision"),
+                new Database(answer.unsigned("dbSize"), answer.unsigned("dbSizeInUse"), noSpace, corrupt),
+                answer.text("version"));
+    }
+
+    @Override
+    public CompletionStage<MemberList> members(boolean quorumRead) {
+        boolean linearizable = quorumRead && dialect.readsThroughQuorum();
+        return call("/cluster/member/list", new EtcdJson().put("linearizable", linearizable))
+                .thenApply(reply -> reply.readJson(answer -> new MemberList(
+                        ClusterId.parseDecimal(answer.object("header").text("cluster_id")),
+                        Optional.of(
+                                MemberId.parseDecimal(answer.object("header").text("member_id"))),
+                        membersIn(answer),
+                        linearizable)));
+    }
+
+    @Override
+    public CompletionStage<List<Member>> on(Add add) {
+        // Older versions ignore the field and would add a voter.
+        return add.learner() && !dialect.version().atLeast(3, 4)
+                ? MembersApi.unsupported("learners require etcd 3.4 or later, and this is " + dialect.version())
+                : change("add", new EtcdJson().put(add.peerUrl()).put("isLearner", add.learner()));
+    }
+
+    @Override
+    public CompletionStage<List<Member>> on(Remove remove) {
+        return change("remove", new EtcdJson().put("ID", remove.member().id().toDecimal()));
+    }
+
+    @Override
+    public CompletionStage<List<Member>> on(Promote promote) {
+        return change("promote", new EtcdJson().put("ID", promote.member().id().toDecimal()));
+    }
+
+    @Override
+    public CompletionStage<List<Member>> on(Update update) {
+        String id = update.member().id().toDecimal();
+        return change("update", new EtcdJson().put(update.peerUrl()).put("ID", id));
+    }
+
+    private CompletionStage<List<Member>> change(String action, EtcdJson request) {
+        return call("/cluster/member/" + action, request).thenCompose(reply -> {
+            List<Member> members = reply.readJson(V3Api::membersIn);
+            // Old versions answer without a list.
+            return members.isEmpty() ? members(false).thenApply(MemberList::members) : completedFuture(members);
+        });
+    }
+
+    private static List<Member> membersIn(EtcdJson answer) {
+        return answer.objects("members")
+                .map(it -> it.toMember("ID", MemberId::parseDecimal))
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(MemberId target) {
+        return run("/maintenance/transfer-leadership", new EtcdJson().put("targetID", target.toDecimal()));
+    }
+
+    /** etcd reads all pages for this hash, and goes on writing meanwhile. The hash itself differs between sound members. */
+    CompletionStage<Void> readDatabase() {
+        return run("/maintenance/hash", new EtcdJson());
+    }
+
+    CompletionStage<Void> defragment() {
+        return run("/maintenance/defragment", new EtcdJson());
+    }
+
+    /** The seconds that a lease was granted for; empty if it has ended. */
+    CompletionStage<OptionalLong> timeToLive(long lease) {
+        return call("/kv/lease/timetolive", new EtcdJson().put("ID", Long.toString(lease)))
+                .thenApply(reply -> reply.readJson(answer -> answer.unsigned("grantedTTL")))
+                .thenApply(seconds -> seconds == 0 ? OptionalLong.empty() : OptionalLong.of(seconds));
+    }
+
+    /** Reads the revision through a quorum. etcd refuses a token for its revision only after the quorum has answered. */
+    CompletionStage<ChangeSource.Confirmed> confirmed() {
+        return call("/kv/range", new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)))
+                .thenApply(reply -> reply.readJson(answer -> new ChangeSource.Confirmed(
+                        ClusterId.parseDecimal(answer.object("header").text("cluster_id")),
+                        answer.object("header").unsigned("revision"))))
+                .exceptionallyCompose(failure -> Refusals.needsTransaction(failure)
+                        ? status().thenApply(it -> new ChangeSource.Confirmed(it.cluster(), it.revision()))
+                        : failedFuture(failure));
+    }
+
+    /** Whether authentication is switched on. */
+    CompletionStage<Boolean> requiresLogin() {
+        EtcdJson anyKey = new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)).put("serializable", true);
+        // In etcd 3.4, the gateway's own certificate names a user, who lacks the permission.
+        return post("/kv/range", anyKey, Optional.empty())
+                .thenApply(reply -> (!reply.ok() && Refusals.of(reply).kind() == EtcdException.Kind.DENIED)
+                        || !reply.orRefusal().ok());
+    }
+
+    /** Fails unless the user may do all, or authentication is off. */
+    CompletionStage<Void> requireRoot() {
+        return run("/auth/role/list", new EtcdJson());
+    }
+
+    /** Each member that has raised the alarm has its own. */
+    CompletionStage<Void> endNoSpace() {
+        return endAlarms(alarm -> alarm.text("alarm").equals(NO_SPACE));
+    }
+
+    CompletionStage<Void> endAlarmsOfOthers(MemberId own) {
+        return endAlarms(alarm -> alarm.unsigned("memberID") != own.value());
+    }
+
+    CompletionStage<List<String>> keys(String prefix) {
+        String first = base64(prefix);
+        String end = base64(prefix + Character.MAX_VALUE);
+        EtcdJson range = new EtcdJson().put("key", first).put("range_end", end).put("serializable", true);
+        return call("/kv/range", range)
+                .thenApply(reply -> reply.readJson(answer -> keysIn(Stream.of(answer))))
+                .exceptionallyCompose(failure -> Refusals.needsTransaction(failure)
+                        ? keysThroughLog(first, end)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletionStage<List<String>> keysThroughLog(String first, String end) {
+        return call("/kv/txn", EtcdJson.parse(READ_THROUGH_LOG.formatted(first, end, base64(EtcdClient.LOCK_KEY))))
+                .thenApply(reply -> reply.readJson(
+                        answer -> keysIn(answer.objects("responses").map(it -> it.object("response_range")))));
+    }
+
+    private static List<String> keysIn(Stream<EtcdJson> ranges) {
+        return ranges.flatMap(range -> range.objects("kvs"))
+                .map(found -> new String(Base64.getDecoder().decode(found.text("key")), UTF_8))
+                .toList();
+    }
+
+    CompletionStage<Void> put(String key, String value) {
+        return run("/kv/put", new EtcdJson().put("key", base64(key)).put("value", base64(value)));
+    }
+
+    CompletionStage<Void> delete(String key) {
+        return run("/kv/deleterange", new EtcdJson().put("key", base64(key)));
+    }
+
+    CompletionStage<Set<MemberId>> corruptMembers() {
+        return call("/maintenance/alarm", new EtcdJson().put("action", "GET"))
+                .thenApply(reply -> reply.readJson(answer -> answer.objects("alarms")
+                        .filter(alarm -> alarm.text("alarm").equals(CORRUPT))
+                        .map(alarm -> new MemberId(alarm.unsigned("memberID")))
+                        .collect(Collectors.toSet())));
+    }
+
+    CompletionStage<Void> endCorrupt(Set<MemberId> members) {
+        return endAlarms(alarm ->
+                alarm.text("alarm").equals(CORRUPT) && members.contains(new MemberId(alarm.unsigned("memberID"))));
+    }
+
+    private CompletionStage<Void> endAlarms(Predicate<EtcdJson> selected) {
+        return call("/maintenance/alarm", new EtcdJson().put("action", "GET")).thenCompose(reply -> {
+            CompletionStage<Void> ended = completedFuture(null);
+            for (EtcdJson alarm : reply.json().objects("alarms").toList()) {
+                if (selected.test(alarm)) {
+                    ended = ended.thenCompose(before -> run("/maintenance/alarm", alarm.put("action", "DEACTIVATE")));
+                }
+            }
+            return ended;
+        });
+    }
+
+    @Override
+    public CompletionStage<LockAttempt> lock(String holder, Duration timeToLive) {
+        return call("/lease/grant", new EtcdJson().put("TTL", Long.toString(timeToLive.toSeconds())))
+                .thenCompose(reply -> putUnderLease(holder, reply.json().text("ID")));
+    }
+
+    private CompletionStage<LockAttempt> putUnderLease(String holder, String lease) {
+        Lock lock = new Lock(PeerState.Api.V3, lease);
+        String transaction = PUT_IF_ABSENT.formatted(base64(EtcdClient.LOCK_KEY), base64(holder), lease);
+        CompletionStage<LockAttempt> put = call("/kv/txn", EtcdJson.parse(transaction))
+                .thenApply(reply -> reply.json().isTrue("succeeded")
+                        ? LockAttempt.takenBy(holder, lock)
+                        : LockAttempt.heldBy(reply.readJson(V3Api::holderIn)));
+        return Stages.optional(put)
+                .thenCompose(attempt -> attempt.flatMap(LockAttempt::taken).isPresent()
+                        ? put
+                        // Releases an unused lease at once.
+                        : unlock(lock).exceptionally(failure -> null).thenCompose(released -> put));
+    }
+
+    private static String holderIn(EtcdJson answer) {
+        return answer.objects("responses")
+                .flatMap(response -> response.object("response_range").objects("kvs"))
+                .map(found -> new String(Base64.getDecoder().decode(found.text("value")), UTF_8))
+                .findFirst()
+                .orElse("another node");
+    }
+
+    @Override
+    public CompletionStage<Void> unlock(Lock lock) {
+        // Every version supports this path.
+        return run("/kv/lease/revoke", new EtcdJson().put("ID", lock.handle()))
+                .exceptionallyCompose(why ->
+                        EtcdException.of(why).kind() == Kind.NOT_FOUND ? completedFuture(null) : failedFuture(why));
+    }
+
+    private CompletionStage<Void> run(String path, EtcdJson request) {
+        return call(path, request).thenAccept(reply -> {});
+    }
+
+    /** Logs in or takes another token if etcd requires it, and tries again. */
+    private CompletionStage<HttpReply> call(String path, EtcdJson request) {
+        Optional<String> first = conversation.connections().token();
+        return post(path, request, first)
+                .thenCompose(reply -> {
+                    if (reply.ok() || !Refusals.asksForLogin(reply)) {
+                        return completedFuture(reply);
+                    }
+                    // Nothing was done, so a retry is safe. No login in advance, because it needs a quorum.
+                    if (conversation.login().isPresent()) {
+                        return logIn(conversation.login().get()).thenCompose(token -> post(path, request, token));
+                    }
+                    if (Refusals.needsTransaction(Refusals.of(reply))) {
+                        return completedFuture(reply); // The member has accepted this token's key.
+                    }
+                    Optional<String> other = conversation.connections().replaceToken(first);
+                    return other.isPresent() ? post(path, request, other) : completedFuture(reply);
+                })
+                .thenApply(HttpReply::orRefusal);
+    }
+
+    /** A token for calls that do not go through the gateway, if there is one or a user to log in as. */
+    CompletionStage<Optional<String>> token() {
+        if (conversation.login().isEmpty()) {
+            // After any call, the current token is one that this member accepts.
+            return conversation.connections().token().isEmpty()
+                    ? completedFuture(Optional.empty())
+                    : requireRoot()
+                            .handle((reply, failure) ->
+                                    conversation.connections().token());
+        }
+        return logIn(conversation.login().get()).exceptionally(failure -> {
+            // Without quorum nobody can log in, but a member still accepts a token that it knows.
+            return Optional.of(conversation.connections().token().orElseThrow(() -> EtcdException.of(failure)));
+        });
+    }
+
+    /** Empty if authentication is off. etcd 3.4 then refuses the token of an earlier login. */
+    private CompletionStage<Optional<String>> logIn(Login as) {
+        EtcdJson request = new EtcdJson().put("name", as.username()).put("password", as.password());
+        return post("/auth/authenticate", request, Optional.empty()).thenApply(reply -> {
+            if (Refusals.isAuthenticationOff(reply)) {
+                conversation.connections().forgetToken();
+                return Optional.empty();
+            }
+            String token = reply.orRefusal().json().text("token");
+            conversation.connections().useToken(token);
+            return Optional.of(token);
+        });
+    }
+
+    private CompletionStage<HttpReply> post(String path, EtcdJson body, Optional<String> token) {
+        HttpRequest request = body.asBodyOf(HttpRequest.POST(dialect.prefix() + path));
+        // etcd rejects a token with "Bearer" before it.
+        Optional<RawHeader> header = token.map(text -> RawHeader.create("Authorization", text));
+        return conversation.send(baseUrl, header.map(request::addHeader).orElse(request));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,103 @@
+package io.etcdaws.platform.etcd.credentials;
+
+import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.credentials.Credentials.Login;
+import io.etcdaws.platform.files.FileTooLargeException;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.TextFile;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads certificates, key, password and token again for every round, because they may be rotated. Not thread-safe; blocks
+ * briefly.
+ */
+public final class CredentialFiles {
+    private static final Logger log = LoggerFactory.getLogger(CredentialFiles.class);
+
+    private final EtcdSettings settings;
+    private Map<Path, String> lastContent = Map.of();
+    private @Nullable Credentials last;
+
+    public CredentialFiles(EtcdSettings settings) {
+        this.settings = settings;
+    }
+
+    /** Expired certificates only give a warning. */
+    public Credentials load() throws CredentialsException {
+        Map<Path, String> content = readAll();
+        if (last == null || !content.equals(lastContent)) {
+            last = make(content);
+            lastContent = content;
+            last.warnings().forEach(log::warn);
+        }
+        return last;
+    }
+
+    private Map<Path, String> readAll() throws CredentialsException {
+        List<Path> files = new ArrayList<>();
+        if (settings.usesTls()) {
+            settings.caFile().ifPresent(files::add);
+            settings.certFile().ifPresent(files::add);
+            settings.keyFile().ifPresent(files::add);
+        }
+        settings.passwordFile().ifPresent(files::add);
+        settings.tokenFile().ifPresent(files::add);
+        Map<Path, String> content = new LinkedHashMap<>();
+        for (Path file : files) {
+            content.put(file, read(file));
+        }
+        return content;
+    }
+
+    private Credentials make(Map<Path, String> content) throws CredentialsException {
+        Optional<Login> login = login(content);
+        List<String> tokens = settings.tokenFile()
+                .map(file -> content.getOrDefault(file, "").lines().toList())
+                .orElse(List.of());
+        return settings.usesTls()
+                ? new TlsMaterial(content).credentials(settings, login, tokens)
+                : Credentials.withoutTls(login, tokens);
+    }
+
+    private Optional<Login> login(Map<Path, String> content) throws CredentialsException {
+        if (settings.username().isEmpty() || settings.passwordFile().isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = settings.passwordFile().get();
+        // A line end is not part of the password.
+        String password = content.getOrDefault(file, "").replaceFirst("\\r?\\n$", "");
+        if (password.isEmpty()) {
+            throw new CredentialsException("the password file " + file + " is empty");
+        }
+        return Optional.of(new Login(settings.username().get(), password));
+    }
+
+    private static String read(Path file) throws CredentialsException {
+        try {
+            if (Files.isDirectory(file)) {
+                throw new CredentialsException("the file " + file + " is a directory");
+            }
+            return TextFile.decode(LimitedFile.readBytes(file, Pem.LARGEST_FILE_BYTES));
+        } catch (FileTooLargeException e) {
+            throw new CredentialsException("the file " + file + " is " + e.getReason(), e);
+        } catch (NoSuchFileException e) {
+            throw new CredentialsException("the file " + file + " does not exist", e);
+        } catch (AccessDeniedException e) {
+            throw new CredentialsException("the file " + file + " is not readable for this user", e);
+        } catch (IOException e) {
+            throw new CredentialsException("the file " + file + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

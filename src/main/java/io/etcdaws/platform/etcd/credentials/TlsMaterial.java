@@ -1,0 +1,150 @@
+package io.etcdaws.platform.etcd.credentials;
+
+import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a TLS context from PEM files. */
+final class TlsMaterial {
+    private final Map<Path, String> content;
+    private final List<String> warnings = new ArrayList<>();
+    private final List<Expiry> expiries = new ArrayList<>();
+
+    TlsMaterial(Map<Path, String> content) {
+        this.content = content;
+    }
+
+    Credentials credentials(EtcdSettings settings, Optional<Credentials.Login> login, List<String> tokens)
+            throws CredentialsException {
+        Optional<Path> certFile = settings.certFile();
+        Optional<Path> keyFile = settings.keyFile();
+        KeyManager[] keyManagers = certFile.isPresent() && keyFile.isPresent()
+                ? new KeyManager[] {identity(certFile.get(), keyFile.get())}
+                : new KeyManager[0];
+        TrustManager @Nullable [] trustManagers =
+                settings.insecureSkipVerify() ? new TrustManager[] {new TrustEverything()} : trust(settings.caFile());
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keyManagers, trustManagers, null);
+            return new Credentials(
+                    Optional.of(context), !settings.insecureSkipVerify(), login, tokens, warnings, expiries);
+        } catch (GeneralSecurityException e) {
+            throw new CredentialsException("TLS cannot be set up: " + e.getMessage(), e);
+        }
+    }
+
+    /** Null means the certificate authorities of the JDK. */
+    private TrustManager @Nullable [] trust(Optional<Path> caFile) throws CredentialsException {
+        if (caFile.isEmpty()) {
+            return null;
+        }
+        Path file = caFile.get();
+        try {
+            List<X509Certificate> authorities = certificates(file);
+            authorities.forEach(it -> warnUnlessValid(file, it));
+            return trusting(authorities);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new CredentialsException(
+                    "cannot use the certificates in " + file + " as a trust store: " + e.getMessage(), e);
+        }
+    }
+
+    static TrustManager[] trusting(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (X509Certificate certificate : authorities) {
+            store.setCertificateEntry("ca-" + store.size(), certificate);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+
+    private KeyManager identity(Path certFile, Path keyFile) throws CredentialsException {
+        List<X509Certificate> chain = certificates(certFile);
+        PrivateKey key = pem(keyFile).privateKey();
+        List<X509Certificate> owned =
+                chain.stream().filter(it -> Signatures.belongTogether(it, key)).toList();
+        if (owned.isEmpty()) {
+            throw new CredentialsException("the key in " + keyFile + " does not belong to the certificate in "
+                    + certFile + " (" + subjectOf(chain.get(0)) + ")");
+        }
+        if (!owned.contains(chain.get(0))) {
+            throw new CredentialsException("the first certificate in " + certFile
+                    + " must be the client certificate, followed by its intermediates; it belongs to "
+                    + subjectOf(chain.get(0)));
+        }
+        warnUnlessValid(certFile, chain.get(0));
+        return new ClientIdentity(chain, key);
+    }
+
+    private List<X509Certificate> certificates(Path file) throws CredentialsException {
+        List<X509Certificate> found = pem(file).certificates();
+        found.forEach(
+                it -> expiries.add(new Expiry(file.toString(), it.getNotAfter().toInstant())));
+        return found;
+    }
+
+    private Pem pem(Path file) {
+        return new Pem(file, content.getOrDefault(file, ""));
+    }
+
+    private void warnUnlessValid(Path file, X509Certificate certificate) {
+        String name = "the certificate of " + subjectOf(certificate) + " in " + file;
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant until = certificate.getNotAfter().toInstant();
+        if (until.isBefore(Instant.now())) {
+            warnings.add(name + " expired on " + until);
+        } else if (from.isAfter(Instant.now())) {
+            warnings.add(name + " is not valid before " + from);
+        }
+    }
+
+    private static String subjectOf(X509Certificate certificate) {
+        return "'" + certificate.getSubjectX500Principal().getName() + "'";
+    }
+
+    /** Accepts any certificate, as curl -k does. */
+    private static final class TrustEverything extends X509ExtendedTrustManager {
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.etcdaws.platform.files;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Says what went wrong with a file. Java's message for the two most common failures is only the path. */
+public final class FileErrors {
+    private FileErrors() {}
+
+    /** The file and the reason. */
+    public static String describe(IOException failure) {
+        boolean bare = failure instanceof AccessDeniedException || failure instanceof NoSuchFileException;
+        return bare && ((FileSystemException) failure).getReason() == null
+                ? failure.getMessage() + ": " + reason(failure)
+                : String.valueOf(failure.getMessage());
+    }
+
+    /** Only the reason. */
+    public static String reason(IOException failure) {
+        if (failure instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (failure instanceof NoSuchFileException) {
+            return "no such file or directory";
+        }
+        return failure instanceof FileSystemException known && known.getReason() != null
+                ? known.getReason()
+                : String.valueOf(failure.getMessage());
+    }
+
+    /** Adds the file to a failure that has only a reason, as for a full disk. */
+    public static IOException at(Path file, IOException failure) {
+        if (!failure.getClass().equals(IOException.class)) {
+            return failure;
+        }
+        IOException named = new FileSystemException(file.toString(), null, failure.getMessage());
+        named.initCause(failure);
+        return named;
+    }
+}

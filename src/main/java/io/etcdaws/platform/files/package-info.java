@@ -1,0 +1,5 @@
+/** Reads and writes files safely. */
+@NullMarked
+package io.etcdaws.platform.files;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package io.etcdaws.platform.jobs;
+
+import io.etcdaws.model.Condition;
+import io.etcdaws.platform.config.Settings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+
+/**
+ * Background work of periodic mode. A job says what is due; its {@link JobRunner} owns the thread, the deadline, the retry and the
+ * condition of a failure. Only {@link Work} and {@link #finish} may block. The methods that return something are pure.
+ *
+ * @param <S> the job's state: an immutable record of its own, which other jobs can read
+ */
+public interface Job<S> {
+    /**
+     * One piece of work.
+     *
+     * @param deadline after this time the work is interrupted, and the job counts as stalled
+     * @param action blocks, and returns how its outcome changes the state. If it throws, the job has failed
+     */
+    record Work<S>(Duration deadline, Callable<UnaryOperator<S>> action) {
+        public static <S> Optional<Work<S>> when(boolean due, Duration deadline, Callable<UnaryOperator<S>> action) {
+            return due ? Optional.of(new Work<>(deadline, action)) : Optional.empty();
+        }
+    }
+
+    S initial();
+
+    /** Is asked after each round and after each piece of work, unless work is under way. */
+    Optional<Work<S>> due(S state, Occasion occasion);
+
+    /** The pause after a failure. */
+    Duration retryAfter();
+
+    /** Sees every occasion, also while work is under way. */
+    default S observed(S state, Occasion occasion) {
+        return state;
+    }
+
+    /** By default the state stays, so the work is due again. */
+    default S failed(S state, String reason) {
+        return state;
+    }
+
+    /** The state that this job takes over from the job of the last configuration. */
+    default S reloaded(S state, Settings before) {
+        return state;
+    }
+
+    /** When {@link #due} is also asked, for work that cannot wait for a round. On the monotonic clock. */
+    default Optional<Instant> wakeAt(S state) {
+        return Optional.empty();
+    }
+
+    /** Whether this new state of another job is also an occasion to ask {@link #due}. */
+    default boolean follows(Object other) {
+        return false;
+    }
+
+    /** What needs an operator's attention. */
+    default List<Condition> conditions(S state) {
+        return List.of();
+    }
+
+    /** Gives a new state to the status and the metrics. */
+    default void report(S state) {}
+
+    /** Releases what this instance holds, after its last work has ended. */
+    default void finish(Occasion last) {}
+}

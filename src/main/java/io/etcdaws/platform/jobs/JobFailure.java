@@ -1,0 +1,33 @@
+package io.etcdaws.platform.jobs;
+
+import io.etcdaws.model.Condition;
+import io.etcdaws.platform.etcd.EtcdException;
+import java.io.IOException;
+
+/** The conditions of a job that has failed or stalled. */
+public final class JobFailure {
+    private JobFailure() {}
+
+    /** Whether the store, the disk or etcd has failed. Anything else may be a bug. */
+    static boolean isExpected(Throwable failure) {
+        return failure instanceof IOException || failure instanceof EtcdException;
+    }
+
+    public static String reason(Throwable failure) {
+        return isExpected(failure) ? String.valueOf(failure.getMessage()) : "unexpected error: " + failure;
+    }
+
+    public static Condition failed(String job, String reason) {
+        return new Condition(
+                Condition.Kind.JOB_FAILED,
+                "the job '" + job + "' has failed: " + reason,
+                "correct this. The job tries again by itself");
+    }
+
+    static Condition stalled(String job, String reason) {
+        return new Condition(
+                Condition.Kind.JOB_STALLED,
+                "the job '" + job + "' has stalled: " + reason,
+                "check that the snapshot location, the disks and etcd answer. If this lasts: systemctl restart etcd-aws");
+    }
+}

@@ -1,0 +1,267 @@
+package io.etcdaws.platform.jobs;
+
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one job, one piece of work at a time. The work has a thread of its own, and this actor never waits for it. */
+public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<JobRunner.Command> {
+    private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
+
+    private static final Duration LONGEST_FINISH = Duration.ofMinutes(1);
+
+    /** A job, and its name in conditions. */
+    public record Entry<P, S>(String name, Function<P, Job<S>> create) {}
+
+    public sealed interface Command {}
+
+    /** Replaces the job with one for the present configuration. The future is completed when the old one has finished. */
+    public record Configure(CompletableFuture<Void> finished) implements Command {}
+
+    public record RoundEnded(Observation latest, boolean fresh) implements Command {}
+
+    record Wake() implements Command {}
+
+    public record Stop(CompletableFuture<Void> finished) implements Command {}
+
+    private record WorkEnded() implements Command {}
+
+    private record DeadlinePassed(Duration deadline) implements Command {}
+
+    private final TimerScheduler<Command> timers;
+    private final Entry<P, S> entry;
+    private final SharedStates shared;
+    private final Supplier<P> configured;
+    private P parts;
+    private Job<S> job;
+    private S state;
+    private Optional<Observation> seen = Optional.empty();
+    private Optional<Threads.Task<UnaryOperator<S>>> work = Optional.empty();
+    private Optional<Condition> failure = Optional.empty();
+    private boolean stalled;
+    private Instant retryAt = Instant.MIN;
+
+    private JobRunner(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            Entry<P, S> entry,
+            SharedStates shared,
+            Supplier<P> configured) {
+        super(context);
+        this.timers = timers;
+        this.entry = entry;
+        this.shared = shared;
+        this.configured = configured;
+        this.parts = configured.get();
+        this.job = entry.create().apply(parts);
+        this.state = job.initial();
+        shared.follow(context.getSelf(), job::follows);
+        supervised(() -> {});
+    }
+
+    public static <P extends JobParts, S> Behavior<Command> create(
+            Entry<P, S> entry, SharedStates shared, Supplier<P> configured) {
+        return Behaviors.withTimers(timers -> Behaviors.setup(context -> {
+            try {
+                return new JobRunner<>(context, timers, entry, shared, configured);
+            } catch (RuntimeException e) {
+                configured
+                        .get()
+                        .conditions()
+                        .set(entry.name(), List.of(JobFailure.failed(entry.name(), JobFailure.reason(e))));
+                throw e;
+            }
+        }));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(RoundEnded.class, round -> supervised(() -> onRoundEnded(round)))
+                .onMessage(Wake.class, wake -> supervised(() -> proceed(false, false)))
+                .onMessage(WorkEnded.class, ended -> supervised(this::onWorkEnded))
+                .onMessage(DeadlinePassed.class, passed -> supervised(() -> onDeadlinePassed(passed.deadline())))
+                .onMessage(Configure.class, configure -> supervised(() -> onConfigure(configure)))
+                .onMessage(Stop.class, this::onStop)
+                .build();
+    }
+
+    /** Turns an exception into a condition. A restart of the actor would lose the state, such as the verdict about this node's data. */
+    private Behavior<Command> supervised(Runnable handler) {
+        List<Condition> conditions = new ArrayList<>();
+        attempt(handler);
+        attempt(() -> {
+            conditions.addAll(job.conditions(state));
+            if (shared.publish(state)) {
+                job.report(state);
+            }
+        });
+        failure.ifPresent(conditions::add);
+        parts.conditions().set(entry.name(), conditions);
+        return this;
+    }
+
+    private void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(Throwable cause) {
+        Optional<Condition> found = Optional.of(JobFailure.failed(entry.name(), JobFailure.reason(cause)));
+        if (!JobFailure.isExpected(cause) && !found.equals(failure)) {
+            log.error("unexpected error in the job '{}'", entry.name(), cause);
+        }
+        failure = found;
+        retryAt = parts.clock().instant().plus(job.retryAfter());
+    }
+
+    private void onRoundEnded(RoundEnded round) {
+        seen = Optional.of(round.latest());
+        proceed(round.fresh(), false);
+    }
+
+    private Optional<Occasion> occasion(boolean fresh) {
+        Instant now = parts.clock().instant();
+        return seen.map(it -> new Occasion(it, fresh, now, parts.clock().toWallClock(now), shared.all()));
+    }
+
+    /** Begins the work that is due. A failure ends when the job has nothing left to do. */
+    private void proceed(boolean fresh, boolean succeeded) {
+        occasion(fresh).ifPresent(occasion -> {
+            state = job.observed(state, occasion);
+            if (work.isEmpty() && occasion.hasReached(retryAt)) {
+                job.due(state, occasion).ifPresent(this::begin);
+                if (work.isEmpty() && (fresh || succeeded)) {
+                    failure = Optional.empty();
+                }
+            }
+            job.wakeAt(state)
+                    .map(at -> at.isBefore(retryAt) ? retryAt : at)
+                    .filter(at -> !occasion.hasReached(at))
+                    .ifPresent(at -> timers.startSingleTimer(
+                            new Wake(), Duration.between(occasion.now(), at).plusMillis(1)));
+        });
+    }
+
+    private void begin(Job.Work<S> due) {
+        Threads.Task<UnaryOperator<S>> task = Threads.start("job-" + entry.name(), due.action());
+        work = Optional.of(task);
+        stalled = false;
+        timers.startSingleTimer(DeadlinePassed.class, new DeadlinePassed(due.deadline()), due.deadline());
+        getContext().pipeToSelf(task.result(), (outcome, cause) -> new WorkEnded());
+    }
+
+    /** No other work begins until this one has ended, so threads that ignore the interrupt do not pile up. */
+    private void onDeadlinePassed(Duration deadline) {
+        String reason = "the work did not end within " + Describe.duration(deadline);
+        work.ifPresent(Threads.Task::cancel);
+        stalled = true;
+        failure = Optional.of(JobFailure.stalled(entry.name(), reason));
+        state = job.failed(state, reason);
+    }
+
+    private void onWorkEnded() {
+        Optional<CompletableFuture<UnaryOperator<S>>> ended =
+                work.map(Threads.Task::result).filter(CompletableFuture::isDone);
+        if (ended.isEmpty() || AtExit.hasBegun()) {
+            return; // It belonged to the last configuration, or the end of the process has cancelled it.
+        }
+        work = Optional.empty();
+        if (!stalled) {
+            timers.cancel(DeadlinePassed.class);
+            takeOutcome(ended.get());
+        } else {
+            // The interrupt may have closed what the instance holds.
+            retire(new CompletableFuture<>());
+            job = entry.create().apply(parts);
+            retryAt = parts.clock().instant().plus(job.retryAfter());
+            proceed(false, false);
+        }
+    }
+
+    private void takeOutcome(CompletableFuture<UnaryOperator<S>> ended) {
+        try {
+            state = ended.join().apply(state);
+        } catch (RuntimeException e) {
+            Throwable cause = AwsFailure.causeOf(e);
+            fail(cause);
+            state = job.failed(state, JobFailure.reason(cause));
+        }
+        proceed(false, !ended.isCompletedExceptionally());
+    }
+
+    /** The new job begins after the next round, which loads the certificates. It does not wait for the old work. */
+    private void onConfigure(Configure configure) {
+        retire(configure.finished());
+        Settings before = parts.settings();
+        parts = configured.get();
+        seen = Optional.empty();
+        retryAt = Instant.MIN;
+        job = entry.create().apply(parts);
+        state = job.reloaded(state, before);
+    }
+
+    private Behavior<Command> onStop(Stop stop) {
+        retire(stop.finished());
+        return Behaviors.stopped();
+    }
+
+    /** Cancels the work, and then lets the job finish on another thread. */
+    private void retire(CompletableFuture<Void> finished) {
+        Job<S> old = job;
+        Optional<Occasion> last = occasion(false);
+        Optional<Threads.Task<UnaryOperator<S>>> cancelled = work;
+        cancelled.ifPresent(Threads.Task::cancel);
+        work = Optional.empty();
+        timers.cancelAll();
+        CompletionStage<?> ended = cancelled
+                .map(Threads.Task::result)
+                .orElseGet(() -> CompletableFuture.completedFuture(UnaryOperator.identity()));
+        ended.whenComplete((outcome, cause) -> Threads.start("retire-" + entry.name(), () -> {
+            try {
+                last.ifPresent(occasion -> finish(old, occasion));
+            } catch (CompletionException e) {
+                log.warn(
+                        "the job '{}' has not ended cleanly: {}",
+                        entry.name(),
+                        JobFailure.reason(AwsFailure.causeOf(e)));
+            }
+            return finished.complete(null);
+        }));
+    }
+
+    private static void finish(Job<?> old, Occasion last) {
+        Threads.Task<Object> task = Threads.start("finish", Executors.callable(() -> old.finish(last)));
+        if (!Threads.endsWithin(task.result(), LONGEST_FINISH)) {
+            task.cancel();
+        }
+        Threads.await(task.result());
+    }
+}

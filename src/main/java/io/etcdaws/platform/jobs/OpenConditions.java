@@ -1,0 +1,79 @@
+package io.etcdaws.platform.jobs;
+
+import io.etcdaws.model.Condition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
+
+/** The conditions that the rounds and the jobs have found. Logs the beginning and the end of each. Thread-safe. */
+public final class OpenConditions {
+    public static final String OF_ROUNDS = "rounds";
+
+    /** Their reason may differ in every attempt, which is no news. */
+    private static final Set<Condition.Kind> REPEATED =
+            Set.of(Condition.Kind.RECORDING_BEHIND, Condition.Kind.JOB_FAILED);
+
+    /** Must not block. */
+    public interface Listener {
+        void changed(List<Condition> begun, List<Condition> ended);
+    }
+
+    private final Map<String, List<Condition>> bySource = new LinkedHashMap<>(Map.of(OF_ROUNDS, List.of()));
+    private final List<Listener> listeners = new ArrayList<>();
+    private volatile List<Condition> all = List.of();
+
+    private final Logger log;
+
+    public OpenConditions() {
+        this(LoggerFactory.getLogger(OpenConditions.class));
+    }
+
+    private OpenConditions(Logger log) {
+        this.log = log;
+    }
+
+    /** For a command that prints them itself. */
+    public static OpenConditions unlogged() {
+        return new OpenConditions(NOPLogger.NOP_LOGGER);
+    }
+
+    /** Those of the rounds come first. */
+    public List<Condition> all() {
+        return all;
+    }
+
+    public synchronized void listen(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Replaces all conditions of the rounds, or of one job. */
+    public synchronized void set(String source, List<Condition> found) {
+        List<Condition> before = bySource.getOrDefault(source, List.of());
+        if (before.equals(found)) {
+            return;
+        }
+        bySource.put(source, List.copyOf(found));
+        all = bySource.values().stream().flatMap(List::stream).toList();
+        List<Condition> begun = without(found, before);
+        List<Condition> ended = without(before, found);
+        begun.forEach(it -> log.warn("{} (condition {})", it, it.kind().name().toLowerCase(Locale.ROOT)));
+        ended.forEach(it -> log.info("resolved: {}", it.message()));
+        listeners.forEach(listener -> listener.changed(begun, ended));
+    }
+
+    private static List<Condition> without(List<Condition> some, List<Condition> others) {
+        return some.stream()
+                .filter(one -> others.stream().noneMatch(other -> isSame(one, other)))
+                .toList();
+    }
+
+    private static boolean isSame(Condition one, Condition other) {
+        return REPEATED.contains(one.kind()) ? one.kind() == other.kind() : one.equals(other);
+    }
+}

@@ -1,0 +1,155 @@
+package io.etcdaws.platform.os;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Starts threads, and lets them wait. Code that blocks only here can be cancelled, and runs in the simulator.
+ *
+ * <p>Each wait of an interrupted thread throws {@link CancellationException}. The thread stays interrupted, so a handler that goes on
+ * cannot wait again.
+ */
+public final class Threads {
+    private static final Duration FOREVER = Duration.ofDays(365 * 100);
+    private static final ThreadLocal<Scheduler> SCHEDULER = ThreadLocal.withInitial(OfMachine::new);
+
+    /** Runs threads, and lets time pass. The simulator has its own. */
+    public interface Scheduler {
+        /** Returns what interrupts the new thread. */
+        Runnable start(String name, Runnable work);
+
+        /** Returns when the future is done, or the limit has passed. */
+        void await(CompletableFuture<?> future, Duration limit) throws InterruptedException;
+
+        default void sleep(Duration time) {
+            endsWithin(new CompletableFuture<>(), time);
+        }
+
+        long nanoTime();
+    }
+
+    /** Work on a thread of its own. The result is complete only when the work has ended, also after {@link #cancel}. */
+    public record Task<T>(CompletableFuture<T> result, Runnable interrupt) {
+        public void cancel() {
+            interrupt.run();
+        }
+    }
+
+    private Threads() {}
+
+    /** Gives the current thread another scheduler, until the returned action runs. */
+    public static Runnable use(Scheduler scheduler) {
+        SCHEDULER.set(scheduler);
+        return SCHEDULER::remove;
+    }
+
+    /** Starts work on a thread of its own, which does not keep the process alive. */
+    public static <T> Task<T> start(String name, Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        return new Task<>(result, SCHEDULER.get().start(name, () -> {
+            try {
+                result.complete(work.call());
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        }));
+    }
+
+    /** Waits for a call that has its own deadline. Fails like {@link CompletableFuture#join}. */
+    public static <T> T await(CompletionStage<T> call) {
+        CompletableFuture<T> future = call.toCompletableFuture();
+        endsWithin(future, FOREVER);
+        return future.join();
+    }
+
+    /** Waits until the future has succeeded or failed, but no longer than the limit. */
+    public static boolean endsWithin(CompletableFuture<?> future, Duration limit) {
+        try {
+            SCHEDULER.get().await(future, limit);
+            return future.isDone();
+        } catch (InterruptedException e) {
+            throw cancelled();
+        }
+    }
+
+    /**
+     * Runs work that may hang on a thread of its own, and cancels it after the limit.
+     *
+     * @param late the message in that case
+     * @throws IOException also for each failure of the work
+     */
+    public static <T> T within(String name, Duration limit, String late, Callable<T> work) throws IOException {
+        Task<T> task = start(name, work);
+        try {
+            if (!endsWithin(task.result(), limit)) {
+                throw new IOException(late);
+            }
+            return await(task.result());
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } finally {
+            if (!task.result().isDone()) {
+                task.cancel();
+            }
+        }
+    }
+
+    /** Restores the interrupt that has ended a wait, and returns what to throw. */
+    public static CancellationException cancelled() {
+        Thread.currentThread().interrupt();
+        return new CancellationException("the work was cancelled");
+    }
+
+    public static void sleep(Duration time) {
+        SCHEDULER.get().sleep(time);
+    }
+
+    public static long nanoTime() {
+        return SCHEDULER.get().nanoTime();
+    }
+
+    /** Whether this thread's work is cancelled, or the process ends. Any exception may follow from that. */
+    public static boolean isCancelled() {
+        return Thread.currentThread().isInterrupted() || AtExit.hasBegun();
+    }
+
+    /** Measures the time from now on, with a monotonic clock. */
+    public static Supplier<Duration> stopwatch() {
+        Scheduler scheduler = SCHEDULER.get();
+        long start = scheduler.nanoTime();
+        return () -> Duration.ofNanos(scheduler.nanoTime() - start);
+    }
+
+    static class OfMachine implements Scheduler {
+        @Override
+        public Runnable start(String name, Runnable work) {
+            return PooledWork.start(name, work);
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future, Duration limit) throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            try {
+                future.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+            } catch (ExecutionException | CancellationException | TimeoutException e) {
+                // The caller reads the outcome from the future.
+            }
+        }
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Protocol buffers as etcd uses them in its calls and in its files. */
-@NullMarked
-package io.etcdaws.protobuf;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Restores a snapshot on one node as a new cluster, which the other nodes join. */
-@NullMarked
-package io.etcdaws.restore;
-
-import org.jspecify.annotations.NullMarked;

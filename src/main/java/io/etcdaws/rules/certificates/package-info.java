@@ -1,5 +1,0 @@
-/** Decides when certificates are renewed, which authority a node accepts, and how an authority is replaced. */
-@NullMarked
-package io.etcdaws.rules.certificates;
-
-import org.jspecify.annotations.NullMarked;

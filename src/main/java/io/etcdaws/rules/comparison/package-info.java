@@ -1,5 +1,0 @@
-/** Decides whether the members have the same data, and which one differs. */
-@NullMarked
-package io.etcdaws.rules.comparison;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides when a member is taken out of service for a moment, for a defragmentation or a restart. */
-@NullMarked
-package io.etcdaws.rules.maintenance;
-
-import org.jspecify.annotations.NullMarked;

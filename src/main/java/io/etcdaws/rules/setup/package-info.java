@@ -1,5 +1,0 @@
-/** Decides what {@code setup} does to a machine: its disk, its settings, its units, and the restart of its etcd. */
-@NullMarked
-package io.etcdaws.rules.setup;
-
-import org.jspecify.annotations.NullMarked;

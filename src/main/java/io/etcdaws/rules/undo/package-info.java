@@ -1,5 +1,0 @@
-/** Which keys a command means, what an undo does with each, and how their history is summed up. */
-@NullMarked
-package io.etcdaws.rules.undo;
-
-import org.jspecify.annotations.NullMarked;

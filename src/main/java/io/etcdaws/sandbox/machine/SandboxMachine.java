@@ -1,0 +1,305 @@
+package io.etcdaws.sandbox.machine;
+
+import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.sandbox.aws.CloudInstance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** A simulated machine: a directory as its disk, with etcd-aws and etcd as its services. */
+public final class SandboxMachine {
+    static final int MANAGEMENT_PORT = 2378;
+    static final int CLIENT_PORT = 2379;
+    static final int PEER_PORT = 2380;
+
+    /** The offset of etcd's real port behind its {@link PortProxy}. */
+    static final int ETCD_OFFSET = 10000;
+
+    /** Small, so that it is soon full. */
+    public static final long QUOTA_BYTES = 16L * 1024 * 1024;
+
+    public enum EtcdState {
+        DOWN,
+        RUNS,
+        HANGS
+    }
+
+    /**
+     * What all machines share.
+     *
+     * @param java the command that runs etcd-aws
+     * @param apis the URL of the AWS APIs
+     * @param snapshots the directory that stands for a bucket
+     */
+    public record Host(
+            EtcdBinary etcd,
+            List<String> java,
+            String apis,
+            Path snapshots,
+            ActorSystem<?> system,
+            SandboxNetwork network,
+            SocketOwners owners) {}
+
+    private static final int DAMAGED_BYTES = 64 * 1024;
+    private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
+
+    private final Host host;
+    private final CloudInstance instance;
+    private final Path directory;
+    private final String metadata;
+    private final NodeServices services;
+    private final List<PortProxy> proxies;
+    private boolean hangs;
+    private long logBytesRead;
+
+    /** Each stays until all of its output is shown. */
+    private final Set<Process> operatorCommands = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Creates a machine whose services start at the next {@link #supervise}.
+     *
+     * @param metadata the URL of the instance metadata
+     */
+    SandboxMachine(Host host, CloudInstance instance, Path directory, String metadata) throws IOException {
+        this.host = host;
+        this.instance = instance;
+        this.directory = Files.createDirectories(directory);
+        this.metadata = metadata;
+        List<String> etcd = List.of(host.etcd().path().toString());
+        NodeServices.Setup setup = new NodeServices.Setup(directory, environment(), List.of(), command(), etcd);
+        this.services = NodeServices.of(() -> setup, RESTART_PAUSE);
+        services.boot();
+        this.proxies = List.of(new PortProxy(host, instance, CLIENT_PORT), new PortProxy(host, instance, PEER_PORT));
+    }
+
+    public String id() {
+        return instance.id();
+    }
+
+    /** The direct URL of etcd. */
+    public String etcdUrl() {
+        return url(CLIENT_PORT + ETCD_OFFSET);
+    }
+
+    /** The URL for clients. The network between the nodes also concerns them. */
+    String clientUrl() {
+        return url(CLIENT_PORT);
+    }
+
+    public String managementUrl() {
+        return url(MANAGEMENT_PORT);
+    }
+
+    private String url(int port) {
+        return "http://" + instance.address() + ":" + port;
+    }
+
+    public EtcdState etcdState() {
+        if (hangs) {
+            return EtcdState.HANGS;
+        }
+        return proxies.stream().allMatch(PortProxy::isOpen) ? EtcdState.RUNS : EtcdState.DOWN;
+    }
+
+    public int programStarts() {
+        return services.periodic().starts();
+    }
+
+    List<Long> pids() {
+        Stream<Long> others = operatorCommands.stream().map(ProcessTree::pids).flatMap(List::stream);
+        return Stream.concat(services.pids().stream(), others).toList();
+    }
+
+    /** Starts the services that are due, and opens etcd's ports while it runs. */
+    void supervise() {
+        services.supervise();
+        boolean runs = services.etcd().runs();
+        proxies.forEach(proxy -> proxy.follow(runs));
+    }
+
+    public void runProgram(String arguments, Consumer<String> output) {
+        run(withArguments(command(), arguments), output);
+    }
+
+    public void runProgram(List<String> arguments, Consumer<String> output, IntConsumer exitCode) {
+        run(Stream.concat(command().stream(), arguments.stream()).toList(), output, exitCode);
+    }
+
+    /** The script gets the argument as {@code $0}, and runs etcd-aws as {@code "$@"}. */
+    public void runScript(String script, String argument, Consumer<String> output) {
+        run(
+                Stream.concat(Stream.of("sh", "-c", script, argument), command().stream())
+                        .toList(),
+                output);
+    }
+
+    public void runEtcdctl(String arguments, Consumer<String> output) {
+        run(withArguments(List.of(tool("etcdctl")), arguments), output);
+    }
+
+    private static List<String> withArguments(List<String> program, String arguments) {
+        Stream<String> words = Stream.of(arguments.split("\\s+", -1)).filter(word -> !word.isEmpty());
+        return Stream.concat(program.stream(), words).toList();
+    }
+
+    /** Starts a command of the operator. */
+    public void run(List<String> command, Consumer<String> output) {
+        run(command, output, code -> {});
+    }
+
+    private void run(List<String> command, Consumer<String> output, IntConsumer exitCode) {
+        Map<String, String> environment = environment();
+        environment.put("ETCDCTL_ENDPOINTS", etcdUrl());
+        environment.put("LC_ALL", "C.UTF-8");
+        ProcessBuilder builder = ProcessTree.command(directory, environment, command);
+        Process process = ProcessTree.start(builder.redirectErrorStream(true));
+        operatorCommands.add(process);
+        Background.readLines(process.getInputStream(), output)
+                .thenCompose(read -> process.onExit())
+                .thenAccept(ended -> exitCode.accept(ended.exitValue()))
+                .whenComplete((done, failure) -> operatorCommands.remove(process));
+    }
+
+    /** etcd's tools are beside it. */
+    private String tool(String name) {
+        return host.etcd().path().resolveSibling(name).toString();
+    }
+
+    /** Whether a command of the operator still runs. */
+    boolean isBusy() {
+        return !operatorCommands.isEmpty();
+    }
+
+    public void killEtcd() {
+        services.etcd().kill();
+        hangs = false;
+        proxies.forEach(proxy -> proxy.follow(false));
+    }
+
+    /** Freezes etcd. */
+    public void hang() {
+        services.etcd().signal("STOP");
+        hangs = services.etcd().runs();
+    }
+
+    public void resume() {
+        services.etcd().signal("CONT");
+        hangs = false;
+    }
+
+    /** Deletes etcd's data and restarts the machine. */
+    public void wipe() {
+        powerOff();
+        try {
+            ScratchDirectory.deleteTree(data());
+        } catch (IOException e) {
+            throw new SandboxException("cannot delete " + data() + ": " + e);
+        }
+        services.boot();
+    }
+
+    /** Kills etcd, and overwrites the beginning of its database, so that it fails at every start. */
+    public void damage() {
+        killEtcd();
+        try {
+            Files.write(data().resolve("member/snap/db"), new byte[DAMAGED_BYTES], StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            throw new SandboxException("cannot damage the database of " + id() + ": " + e);
+        }
+    }
+
+    void powerOff() {
+        operatorCommands.forEach(ChildProcess::kill);
+        services.powerOff();
+        killEtcd();
+    }
+
+    public List<String> logs(int most) {
+        return Stream.of(NodeServices.PROGRAM_LOG, NodeServices.ETCD_LOG)
+                .map(directory::resolve)
+                .flatMap(log -> Stream.concat(Stream.of("== " + log), lastLines(log, most)))
+                .toList();
+    }
+
+    /** The whole lines that etcd-aws has logged since the last call. */
+    public List<String> newLogLines() {
+        try (InputStream log = Files.newInputStream(directory.resolve(NodeServices.PROGRAM_LOG))) {
+            log.skipNBytes(logBytesRead);
+            String text = new String(log.readAllBytes(), StandardCharsets.UTF_8);
+            String whole = text.substring(0, text.lastIndexOf('\n') + 1);
+            logBytesRead += whole.getBytes(StandardCharsets.UTF_8).length;
+            return whole.lines().toList();
+        } catch (IOException e) {
+            return List.of(); // It has not started yet.
+        }
+    }
+
+    private static Stream<String> lastLines(Path log, int most) {
+        try {
+            List<String> all = Files.readAllLines(log);
+            return all.stream().skip(Math.max(0, all.size() - most));
+        } catch (IOException e) {
+            return Stream.of("cannot read it: " + e.getMessage());
+        }
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    /** Contains the directory, so that the processes can be recognized. */
+    private List<String> command() {
+        List<String> command = new ArrayList<>(host.java());
+        command.add(1, "-Dsandbox.node=" + directory);
+        return command;
+    }
+
+    private Map<String, String> environment() {
+        Map<String, String> environment = new LinkedHashMap<>();
+        environment.put("PATH", tool("") + ":/usr/bin:/bin");
+        environment.put("AWS_ENDPOINT_URL", host.apis());
+        environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
+        environment.put("AWS_ACCESS_KEY_ID", "sandbox");
+        environment.put("AWS_SECRET_ACCESS_KEY", "sandbox");
+        environment.put("AWS_CONFIG_FILE", "/dev/null");
+        environment.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
+        environment.put(
+                "ETCD_AWS_PEERS_FILE_PATH", directory.resolve("etcd-peers").toString());
+        environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", instance.address() + ":" + MANAGEMENT_PORT);
+        environment.put("ETCD_AWS_SNAPSHOT_LOCATION", host.snapshots().toUri().toString());
+        // Faster than on AWS, because people watch.
+        environment.put("ETCD_AWS_RECONCILE_INTERVAL", "3s");
+        environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
+        environment.put("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "20s");
+        environment.put("ETCD_AWS_ETCD_DATA_DIR", data().toString());
+        environment.put(
+                "ETCD_AWS_ETCD_LOG_FILE",
+                directory.resolve(NodeServices.ETCD_LOG).toString());
+        environment.put("ETCD_DATA_DIR", data().toString());
+        environment.put("ETCD_LISTEN_CLIENT_URLS", etcdUrl());
+        environment.put("ETCD_ADVERTISE_CLIENT_URLS", clientUrl());
+        environment.put("ETCD_LISTEN_PEER_URLS", url(PEER_PORT + ETCD_OFFSET));
+        environment.put("ETCD_INITIAL_ADVERTISE_PEER_URLS", url(PEER_PORT));
+        environment.put("ETCD_QUOTA_BACKEND_BYTES", Long.toString(QUOTA_BYTES));
+        environment.put("ETCD_AUTO_COMPACTION_MODE", "revision");
+        environment.put("ETCD_AUTO_COMPACTION_RETENTION", "1000");
+        environment.put("ETCD_LOGGER", "zap");
+        environment.put("ETCD_LOG_LEVEL", "warn");
+        return environment;
+    }
+}

@@ -1,0 +1,96 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.backup.commands.ExportCommand;
+import io.etcdaws.backup.commands.HistoryCommand;
+import io.etcdaws.backup.commands.ListCommand;
+import io.etcdaws.backup.commands.PruneCommand;
+import io.etcdaws.backup.commands.RestoreCommand;
+import io.etcdaws.backup.commands.SaveCommand;
+import io.etcdaws.backup.commands.UndoCommand;
+import io.etcdaws.backup.commands.VerifyCommand;
+import io.etcdaws.health.DoctorCommand;
+import io.etcdaws.health.PeriodicStatus;
+import io.etcdaws.health.StatusCommand;
+import io.etcdaws.maintenance.DefragCommand;
+import io.etcdaws.maintenance.RestartEtcdCommand;
+import io.etcdaws.membership.DataIdCommand;
+import io.etcdaws.membership.PauseCommand;
+import io.etcdaws.membership.ResumeCommand;
+import io.etcdaws.node.certificates.commands.CertificateCommands;
+import io.etcdaws.node.reports.AuditCommand;
+import io.etcdaws.node.reports.EndpointsCommand;
+import io.etcdaws.node.reports.IamPolicyCommand;
+import io.etcdaws.node.reports.MetricsCommand;
+import io.etcdaws.node.setup.LocalHost;
+import io.etcdaws.node.setup.commands.ForInstallCommand;
+import io.etcdaws.node.setup.commands.SetupCommand;
+import io.etcdaws.platform.cli.Command;
+import io.etcdaws.platform.cli.CommandGroup;
+import io.etcdaws.platform.cli.CommandTree;
+import io.etcdaws.platform.cli.CommandTree.Topic;
+import io.etcdaws.platform.cli.CompletionCommand;
+import io.etcdaws.platform.cli.ManualCommand;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.sandbox.SandboxCommand;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** All commands, in the order of the help. */
+public final class Commands {
+    public static final CommandTree ALL = new CommandTree(new RunCommand(), Commands::topics);
+
+    private Commands() {}
+
+    private static List<Topic> topics() {
+        return List.of(
+                new Topic(
+                        "Look",
+                        List.of(
+                                new StatusCommand(),
+                                new DoctorCommand(),
+                                new PlanCommand(),
+                                new HistoryCommand(),
+                                new EndpointsCommand(),
+                                new DataIdCommand())),
+                new Topic("Back up and restore", forBackups()),
+                new Topic("Maintain", forMaintenance()),
+                new Topic(
+                        "Install",
+                        List.of(
+                                new SetupCommand(LocalHost::open),
+                                new ForInstallCommand(LocalHost::open),
+                                new IamPolicyCommand(),
+                                new SandboxCommand(),
+                                new ManualCommand(),
+                                new CompletionCommand())),
+                new Topic("Used by units", List.of(new MetricsCommand(), new AuditCommand())));
+    }
+
+    private static List<Command> forBackups() {
+        return List.of(
+                new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")
+                        .ignoring(
+                                Options.ONCE,
+                                Options.FORCE_NEW_CLUSTER,
+                                Options.DRY_RUN,
+                                Options.CONFIG,
+                                Options.OUTPUT,
+                                Options.TIMEOUT)),
+                new SaveCommand(),
+                new ListCommand(settings -> PeriodicStatus.fetch(settings).flatMap(it -> it.health(settings))),
+                new VerifyCommand(),
+                new PruneCommand(),
+                new RestoreCommand(),
+                new ExportCommand(),
+                new UndoCommand());
+    }
+
+    private static List<Command> forMaintenance() {
+        return Stream.<Command>concat(
+                        Stream.of(
+                                new PauseCommand(), new ResumeCommand(), new DefragCommand(), new RestartEtcdCommand()),
+                        CertificateCommands.all().stream())
+                .toList();
+    }
+}

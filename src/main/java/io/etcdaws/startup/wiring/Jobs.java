@@ -1,0 +1,158 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.backup.jobs.BackupParts;
+import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.jobs.DrillJob;
+import io.etcdaws.backup.jobs.ExtraSnapshotJob;
+import io.etcdaws.backup.jobs.MarkSuspectJob;
+import io.etcdaws.backup.jobs.PruneJob;
+import io.etcdaws.backup.jobs.RecordJob;
+import io.etcdaws.backup.jobs.RestorableJob;
+import io.etcdaws.backup.jobs.SnapshotJob;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.ImmediateSnapshot;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.maintenance.DefragmentJob;
+import io.etcdaws.maintenance.DiskJob;
+import io.etcdaws.maintenance.LeaderJob;
+import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.maintenance.QuotaJob;
+import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.round.LastSnapshots;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.JobRunner;
+import io.etcdaws.platform.jobs.JobRunner.Entry;
+import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.jobs.SharedStates;
+import io.etcdaws.platform.os.MonotonicClock;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
+public final class Jobs implements RoundListener {
+    /** Receives what the jobs have found and done. */
+    public interface Reports extends BackupParts.Reports, Interventions {
+        default void quota(OptionalLong bytes) {}
+
+        default void agreement(Agreement agreement) {}
+    }
+
+    /** The collaborators of all jobs, for one configuration. */
+    public record Parts(
+            Settings settings,
+            MaintenanceClient client,
+            BackupStore store,
+            Drill drill,
+            OwnDisk disk,
+            WitnessStore witnesses,
+            MonotonicClock clock,
+            OpenConditions conditions,
+            Jobs.Reports reports)
+            implements BackupParts {}
+
+    static final List<Entry<Parts, ?>> ALL = List.of(
+            new Entry<>("snapshot", SnapshotJob::new),
+            new Entry<>("drill", DrillJob::new),
+            new Entry<>("prune", PruneJob::new),
+            new Entry<>(RecordJob.NAME, RecordJob::new),
+            new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
+            new Entry<>("restorable", RestorableJob::new),
+            new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
+            new Entry<>("mark-suspect", MarkSuspectJob::new),
+            new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
+            new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
+            new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
+            new Entry<>("leader", it -> new LeaderJob(it, it.reports())));
+
+    private final List<Entry<Parts, ?>> entries;
+    private final SharedStates states = new SharedStates();
+    private final List<ActorRef<JobRunner.Command>> runners = new ArrayList<>();
+    private volatile Optional<Parts> configured = Optional.empty();
+    private Optional<Observation> latest = Optional.empty();
+
+    public Jobs() {
+        this(ALL);
+    }
+
+    Jobs(List<Entry<Parts, ?>> entries) {
+        this.entries = entries;
+    }
+
+    /** Starts the jobs as children of periodic mode, or gives them a new configuration. That cancels their work. */
+    public synchronized void configure(ActorContext<?> parent, Parts parts) {
+        Optional<Parts> old = configured;
+        configured = Optional.of(parts);
+        if (runners.isEmpty()) {
+            entries.forEach(entry -> runners.add(parent.spawn(
+                    JobRunner.create(entry, states, () -> configured.orElseThrow()), "job-" + entry.name())));
+        } else {
+            retireAll(old, JobRunner.Configure::new);
+        }
+    }
+
+    /** Cancels all work. The result is complete when the jobs have finished, which may be never. */
+    public synchronized CompletionStage<?> stop() {
+        return retireAll(configured, JobRunner.Stop::new);
+    }
+
+    private CompletionStage<?> retireAll(
+            Optional<Parts> old, Function<CompletableFuture<Void>, JobRunner.Command> message) {
+        CompletableFuture<Void> all = CompletableFuture.allOf();
+        for (ActorRef<JobRunner.Command> runner : runners) {
+            CompletableFuture<Void> finished = new CompletableFuture<>();
+            runner.tell(message.apply(finished));
+            all = CompletableFuture.allOf(all, finished);
+        }
+        return all.thenRun(() -> old.ifPresent(it -> it.store().close()));
+    }
+
+    /** The backup goes on after a round that has failed, for example because AWS did not answer. */
+    @Override
+    public synchronized void ended(Round round) {
+        latest = round.observation().or(() -> latest);
+        latest.map(seen -> new JobRunner.RoundEnded(seen, round.observation().isPresent()))
+                .ifPresent(ended -> runners.forEach(runner -> runner.tell(ended)));
+    }
+
+    /** The latest verdict about this node's member. */
+    public Agreement agreement() {
+        return Occasion.agreementIn(states.all());
+    }
+
+    /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */
+    public Optional<LastSnapshots.Saver> lastSnapshots(Parts parts) {
+        return parts.settings()
+                .snapshots()
+                .location()
+                .map(location -> seen -> Threads.start("last-snapshot", () -> saveLast(parts, seen))
+                        .result());
+    }
+
+    /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
+    private String saveLast(Parts parts, Observation seen) throws IOException {
+        try (BackupStore own = parts.store().another()) {
+            Snapshot saved = ImmediateSnapshot.save(
+                    own.snapshots(seen).from(Provenance.of(seen, agreement())),
+                    () -> parts.client().snapshot(parts.own(seen)));
+            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
+        }
+    }
+}

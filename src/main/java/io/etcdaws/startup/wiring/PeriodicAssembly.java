@@ -1,0 +1,217 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.backup.drill.LocalDrill;
+import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.jobs.EarlierSnapshotsWarning;
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.health.HealthCollector;
+import io.etcdaws.health.server.Liveness;
+import io.etcdaws.health.server.ManagementServer;
+import io.etcdaws.health.server.Metrics;
+import io.etcdaws.health.server.OwnEtcd;
+import io.etcdaws.health.server.Readiness;
+import io.etcdaws.health.server.Status;
+import io.etcdaws.maintenance.DatabaseDirectory;
+import io.etcdaws.membership.Assembly;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.peersfile.FilesystemPeersFile;
+import io.etcdaws.membership.peersfile.PeersFile;
+import io.etcdaws.membership.peersfile.WitnessFile;
+import io.etcdaws.membership.report.InterventionAudit;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.Version;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.MonotonicClock;
+import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.platform.os.Threads;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds periodic mode with the parts that only it has: health, metrics, status and jobs. */
+final class PeriodicAssembly implements Jobs.Reports {
+    private static final Logger log = LoggerFactory.getLogger(PeriodicAssembly.class);
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
+
+    /** Six attempts of two calls, and a membership change. */
+    private static final Duration LONGEST_ROUND = Duration.ofMinutes(5);
+
+    private final MonotonicClock clock = SystemMonotonicClock.start();
+    private final OpenConditions conditions = new OpenConditions();
+    private final Jobs jobs = new Jobs();
+    private final Metrics metrics = new Metrics(clock, Version.read(), conditions);
+    private final Liveness liveness = new Liveness(clock, LONGEST_ROUND);
+    private final Status status;
+
+    private final Readiness readiness;
+    private final SystemdNotifier systemd;
+    private volatile OwnEtcd etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
+
+    private PeriodicAssembly(Settings settings, Map<String, String> environment, Executor blocking) {
+        this.status = new Status(clock, Version.read(), settings.policy().role(), conditions);
+        this.readiness = readiness(settings, blocking);
+        this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
+    }
+
+    /** Periodic mode, starting with these settings. */
+    static Behavior<PeriodicMode.Command> behavior(
+            Overrides overrides,
+            Map<String, String> environment,
+            Settings settings,
+            CompletableFuture<RunResult> result) {
+        return Behaviors.setup(context -> {
+            Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+            PeriodicAssembly periodic = new PeriodicAssembly(settings, environment, blocking);
+            settings.managementAddress().ifPresent(address -> periodic.serve(context, address, result));
+            PeriodicMode.Parts parts = new PeriodicMode.Parts(
+                    overrides.file(),
+                    () -> Settings.load(overrides, environment),
+                    (current, outcome) -> periodic.configure(context, current).reconciler(outcome),
+                    periodic.jobs::stop,
+                    periodic.status::problem,
+                    blocking);
+            return PeriodicMode.create(parts, settings, result);
+        });
+    }
+
+    private Readiness readiness(Settings settings, Executor blocking) {
+        if (settings.policy().role() == Role.MEMBER) {
+            return Readiness.ofMember(clock, LONGEST_ROUND, self -> etcd.probe(self));
+        }
+        PeersFile file = FilesystemPeersFile.at(settings.peersFile().path());
+        return Readiness.ofProxy(
+                clock,
+                LONGEST_ROUND,
+                () -> CompletableFuture.supplyAsync(() -> file.content().isPresent(), blocking));
+    }
+
+    /** Ends the run if the address cannot be used. */
+    private void serve(ActorContext<?> context, InetSocketAddress address, CompletableFuture<RunResult> result) {
+        ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
+        ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
+            if (failure != null) {
+                String message = String.valueOf(AwsFailure.causeOf(failure).getMessage());
+                result.complete(new RunResult(ExitCode.CONFIGURATION, message));
+            }
+        });
+    }
+
+    /** Gives the settings to the jobs, and assembles a reconciler that shares their client. */
+    private Assembly configure(ActorContext<?> context, Settings settings) {
+        ActorSystem<?> system = context.getSystem();
+        HttpEtcdClient client = new HttpEtcdClient(system, settings.etcd(), Credentials.none());
+        etcd = self ->
+                client.probe(settings.etcd().endpoint(self), settings.etcd().probeTimeout());
+        metrics.policy(settings.policy());
+        Jobs.Parts parts = new Jobs.Parts(
+                settings,
+                client,
+                new BackupStore(seen -> SnapshotStores.open(
+                        settings.snapshots().location().orElseThrow(),
+                        settings,
+                        seen.self().region(),
+                        system)),
+                new LocalDrill(
+                        client,
+                        settings.etcd()::endpoint,
+                        settings.dataDirectory().path()),
+                new DatabaseDirectory(settings.dataDirectory().path()),
+                new WitnessFile(settings.peersFile().path()),
+                clock,
+                conditions,
+                this);
+        if (settings.policy().role() == Role.MEMBER) {
+            jobs.configure(context, parts);
+        }
+        status.checkWith((seen, recording) -> {
+            HealthCollector collector = new HealthCollector(
+                    HealthCollector.Purpose.PAGE,
+                    settings,
+                    system,
+                    client,
+                    location -> parts.store().open(seen),
+                    (snapshots, cluster) -> recording);
+            return Threads.start(
+                            "page-checks",
+                            () -> collector.collect(seen, Optional.empty()).checks())
+                    .result();
+        });
+        return new Assembly(
+                settings,
+                clock,
+                any -> client,
+                EarlierSnapshotsWarning.besides(
+                        RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs)),
+                        settings,
+                        system),
+                conditions,
+                jobs.lastSnapshots(parts),
+                jobs::agreement,
+                metrics::awsCall,
+                this::credentialsRead);
+    }
+
+    private void credentialsRead(Credentials credentials) {
+        metrics.certificates(credentials.expiries());
+        status.certificates(address -> credentials.expiryAt(address.host()));
+    }
+
+    @Override
+    public void backups(Backups backups) {
+        metrics.backups(backups);
+        status.backups(backups);
+    }
+
+    @Override
+    public void recording(Optional<RecordingHealth> health) {
+        metrics.recording(health);
+        status.recording(health);
+    }
+
+    @Override
+    public void quota(OptionalLong bytes) {
+        status.quota(bytes);
+    }
+
+    @Override
+    public void agreement(Agreement agreement) {
+        metrics.agreement(agreement);
+    }
+
+    @Override
+    public void tried(Observation seen, Intervention intervention, ChangeOutcome outcome) {
+        Reason reason = intervention.reason();
+        log.info("decided to {}: {} (rule {})", intervention.text(), reason.why(), reason.rule());
+        InterventionAudit audit =
+                new InterventionAudit(clock.toWallClock(clock.instant()), seen.self(), intervention, outcome);
+        AUDIT.info("audit {}", audit.toJson());
+        status.intervened(audit);
+    }
+}

@@ -1,0 +1,270 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.logging.Logging;
+import io.etcdaws.membership.round.Reconciler;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.files.LimitedFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a reconciler running in periodic mode, and replaces it when the configuration changes. An invalid new
+ * configuration is not used.
+ */
+public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
+    private static final Logger log = LoggerFactory.getLogger(PeriodicMode.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    /** For the last changes of the recording. A process that gets a signal waits a little longer than this. */
+    private static final Duration TIME_FOR_JOBS = Duration.ofMillis(2500);
+
+    public sealed interface Command {}
+
+    public record Reload() implements Command {}
+
+    /** Stop as soon as no change is under way. */
+    public record Stop() implements Command {}
+
+    private record Poll(Path file) implements Command {}
+
+    private record Seen(Optional<String> content) implements Command {}
+
+    private record Loaded(Settings settings) implements Command {}
+
+    private record Refused(String message) implements Command {}
+
+    private record RunEnded() implements Command {}
+
+    private record JobsEnded() implements Command {}
+
+    /**
+     * The collaborators.
+     *
+     * @param file the configuration file, if there is one
+     * @param load throws {@link ConfigurationException}
+     * @param run configures the jobs and creates the reconciler. It is called in this actor
+     * @param stopJobs its result is complete when they have finished
+     * @param problem receives the problem of an invalid configuration; empty when it is valid again
+     */
+    public record Parts(
+            Optional<Path> file,
+            Supplier<Settings> load,
+            BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> run,
+            Supplier<CompletionStage<?>> stopJobs,
+            Consumer<Optional<String>> problem,
+            Executor blocking) {}
+
+    private final Parts parts;
+    private final CompletableFuture<RunResult> result;
+    private Settings settings;
+    private Optional<String> inForce;
+    private Optional<String> seen;
+    private Optional<ClusterId> clusterSeen = Optional.empty();
+    private boolean stopping;
+    private boolean runEnded;
+    private boolean jobsEnded;
+    private CompletionStage<?> loading = CompletableFuture.completedFuture(null);
+    private CompletableFuture<RunResult> outcome = new CompletableFuture<>();
+    private ActorRef<Reconciler.Command> run;
+
+    private PeriodicMode(
+            ActorContext<Command> context, Parts parts, Settings settings, CompletableFuture<RunResult> result) {
+        super(context);
+        this.parts = parts;
+        this.settings = settings;
+        this.result = result;
+        this.run = startReconciler();
+        this.inForce = parts.file().flatMap(PeriodicMode::read);
+        this.seen = inForce;
+    }
+
+    /** The result is completed when periodic mode has ended. */
+    public static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<RunResult> result) {
+        return Behaviors.withTimers(timers -> {
+            parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Poll(file), POLL_INTERVAL));
+            return Behaviors.setup(context -> new PeriodicMode(context, parts, settings, result));
+        });
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Poll.class, this::onPoll)
+                .onMessage(Seen.class, this::onSeen)
+                .onMessage(Reload.class, this::onReload)
+                .onMessage(Loaded.class, this::onLoaded)
+                .onMessage(Refused.class, refused -> refuse(refused.message()))
+                .onMessage(Stop.class, this::onStop)
+                .onMessage(RunEnded.class, this::onRunEnded)
+                .onMessage(JobsEnded.class, this::onJobsEnded)
+                .build();
+    }
+
+    private ActorRef<Reconciler.Command> startReconciler() {
+        outcome = new CompletableFuture<>();
+        Behavior<Reconciler.Command> reconciler;
+        try {
+            reconciler = parts.run().apply(settings, outcome);
+        } catch (RuntimeException e) {
+            // Reports the failure itself, not only that the system has stopped.
+            result.completeExceptionally(e);
+            throw e;
+        }
+        var started = getContext().spawnAnonymous(reconciler);
+        getContext().watchWith(started, new RunEnded());
+        return started;
+    }
+
+    private Behavior<Command> onPoll(Poll poll) {
+        var reading = CompletableFuture.supplyAsync(() -> read(poll.file()), parts.blocking());
+        getContext().pipeToSelf(reading, (content, failure) -> new Seen(failure == null ? content : Optional.empty()));
+        return this;
+    }
+
+    /** Empty if the file is not readable; loading it gives the reason. */
+    private static Optional<String> read(Path file) {
+        try {
+            return Optional.of(LimitedFile.readText(file, Settings.LARGEST_FILE_BYTES));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Waits until the file no longer changes, because it may be half written. */
+    private Behavior<Command> onSeen(Seen poll) {
+        boolean unchanged = poll.content().equals(seen);
+        seen = poll.content();
+        if (unchanged && !seen.equals(inForce)) {
+            inForce = seen;
+            return onReload(new Reload());
+        }
+        return this;
+    }
+
+    /** One after the other, so that the last one wins. */
+    private Behavior<Command> onReload(Reload reload) {
+        loading = loading.thenApplyAsync(previous -> load(), parts.blocking())
+                .exceptionally(failure -> new Refused(String.valueOf(failure)))
+                .thenAccept(getContext().getSelf()::tell);
+        return this;
+    }
+
+    private Command load() {
+        try {
+            return new Loaded(parts.load().get());
+        } catch (ConfigurationException e) {
+            return new Refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Behavior<Command> refuse(String why) {
+        log.error("the new configuration is invalid, so the old one is still used: {}", why);
+        parts.problem().accept(Optional.of(why));
+        return this;
+    }
+
+    /** Empty if the new settings need no restart. */
+    private Optional<String> needsRestart(Settings loaded) {
+        if (loaded.policy().role() != settings.policy().role()) {
+            return Optional.of("a change of proxy.group requires a restart");
+        }
+        if (loaded.policy().role() == Role.PROXY
+                && !loaded.peersFile().path().equals(settings.peersFile().path())) {
+            return Optional.of("a change of peers-file.path requires a restart on a proxy");
+        }
+        return loaded.managementAddress().equals(settings.managementAddress())
+                ? Optional.empty()
+                : Optional.of("a change of management.address requires a restart");
+    }
+
+    private Behavior<Command> onLoaded(Loaded loaded) {
+        needsRestart(loaded.settings()).ifPresentOrElse(this::refuse, () -> putIntoForce(loaded.settings()));
+        return this;
+    }
+
+    private void putIntoForce(Settings loaded) {
+        parts.problem().accept(Optional.empty());
+        if (loaded.equals(settings)) {
+            log.info("reloaded the configuration: no changes");
+            return;
+        }
+        log.info("reloaded the configuration; it is used from the next round");
+        loaded.warnings().forEach(warning -> log.warn("{}", warning));
+        if (!loaded.libraries().equals(settings.libraries())) {
+            log.warn("changes outside the section etcd-aws require a restart");
+        }
+        if (!loaded.log().equals(settings.log())) {
+            Logging.apply(loaded.log());
+        }
+        settings = loaded;
+        run.tell(new Reconciler.Finish());
+    }
+
+    private Behavior<Command> onStop(Stop stop) {
+        stopJobs();
+        run.tell(new Reconciler.Finish());
+        return this;
+    }
+
+    private void stopJobs() {
+        if (!stopping) {
+            stopping = true;
+            getContext().pipeToSelf(parts.stopJobs().get(), (done, failure) -> new JobsEnded());
+            getContext().scheduleOnce(TIME_FOR_JOBS, getContext().getSelf(), new JobsEnded());
+        }
+    }
+
+    private Behavior<Command> onJobsEnded(JobsEnded ended) {
+        jobsEnded = true;
+        return runEnded ? endAs(outcome) : this;
+    }
+
+    private Behavior<Command> onRunEnded(RunEnded ended) {
+        outcome.completeExceptionally(new IllegalStateException("the reconciler stopped unexpectedly"));
+        boolean asTold = !outcome.isCompletedExceptionally() && outcome.join().exitCode() == ExitCode.DONE;
+        if (!stopping && asTold) {
+            clusterSeen = clusterSeen.or(() -> outcome.join()
+                    .observation()
+                    .flatMap(last -> last.continuity().clusterSeen()));
+            run = startReconciler();
+            clusterSeen.map(Reconciler.SeenEarlier::new).ifPresent(run::tell);
+            return this;
+        }
+        runEnded = true;
+        stopJobs();
+        return jobsEnded ? endAs(outcome) : this;
+    }
+
+    private Behavior<Command> endAs(CompletionStage<RunResult> ended) {
+        ended.whenComplete((how, failure) -> {
+            if (failure == null) {
+                result.complete(how);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return Behaviors.stopped();
+    }
+}

@@ -1,0 +1,108 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.backup.jobs.EarlierSnapshotsWarning;
+import io.etcdaws.membership.Assembly;
+import io.etcdaws.membership.round.Reconciler;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.Threads;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sun.misc.Signal;
+
+/** Runs a reconciler or {@link PeriodicMode} in its own actor system. */
+public final class ReconcilerRunner {
+    private static final Logger log = LoggerFactory.getLogger(ReconcilerRunner.class);
+
+    private static final Duration TIME_TO_STOP = Duration.ofSeconds(5);
+
+    /** For a membership change when a signal arrives. The process exits within 5 s. */
+    private static final Duration TIME_TO_FINISH = Duration.ofSeconds(3);
+
+    private static final Duration TIME_TO_STOP_BY_SIGNAL = Duration.ofMillis(1500);
+
+    private ReconcilerRunner() {}
+
+    /** Runs one-shot mode, or makes a plan. Stops everything that it started before it returns. */
+    public static RunResult runOnce(Settings settings) throws Exception {
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
+        Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
+            RoundListener rounds = EarlierSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
+            return Assembly.of(settings, rounds, new OpenConditions()).reconciler(result);
+        });
+        return run(settings.start(reconciler), new Reconciler.Finish(), false, result);
+    }
+
+    /** Runs periodic mode until a signal ends it. A reload reads the settings again from the same sources. */
+    public static RunResult runPeriodically(Settings settings, Overrides overrides, Map<String, String> environment)
+            throws Exception {
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
+        ActorSystem<PeriodicMode.Command> system =
+                settings.start(PeriodicAssembly.behavior(overrides, environment, settings, result));
+        Signal.handle(new Signal("HUP"), signal -> system.tell(new PeriodicMode.Reload()));
+        return run(system, new PeriodicMode.Stop(), true, result);
+    }
+
+    /** Waits for the end of the run. With {@code untilSignal}, a signal is the normal end. */
+    private static <C> RunResult run(
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) throws Exception {
+        system.getWhenTerminated()
+                .whenComplete((done, failure) -> result.completeExceptionally(
+                        new IllegalStateException("the actor system stopped unexpectedly")));
+        Thread hook = new Thread(() -> endBySignal(system, stop, untilSignal, result), "end-by-signal");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            Settings.throwIfPekkoIsMisconfigured(e);
+            throw e;
+        } finally {
+            removeHook(hook);
+            system.terminate();
+            boolean stopped = Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP);
+            log.debug("the actor system has stopped: {}", stopped);
+            if (!stopped) {
+                log.warn("stopping with open connections after {}", Describe.duration(TIME_TO_STOP));
+            }
+        }
+    }
+
+    private static void removeHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The hook is already running.
+        }
+    }
+
+    private static <C> void endBySignal(
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) {
+        log.info("stopping after a signal");
+        system.tell(stop);
+        if (!Threads.endsWithin(result, TIME_TO_FINISH)) {
+            log.warn(
+                    "stopping before the current change has finished, after {}; the next run checks its result",
+                    Describe.duration(TIME_TO_FINISH));
+        }
+        system.terminate();
+        Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP_BY_SIGNAL);
+        if (untilSignal) {
+            AtExit.closeAll();
+            // Java would exit with 143, which service managers treat as a failure.
+            Runtime.getRuntime().halt(ExitCode.DONE.code());
+        }
+    }
+}

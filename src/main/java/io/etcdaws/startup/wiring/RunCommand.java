@@ -1,0 +1,133 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.logging.Logging;
+import io.etcdaws.membership.report.PlanReport;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Command;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.ProcessExit;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import io.etcdaws.platform.config.Settings;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One-shot and periodic mode. Each round decides first, and a dry run ends with the first decision. */
+final class RunCommand implements Command {
+    /** How long a run may take to stop after its timeout. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    @Override
+    public Usage usage() {
+        return Usage.of("", "Runs an etcd cluster on an AWS auto scaling group.")
+                .withDetails(
+                        "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM. etcd-aws help COMMAND explains a command.",
+                        "Exit codes: 0 success, 1 bug, 2 configuration, 3 instance metadata, 4 group, 5 AWS, 6 timed out,"
+                                + " 7 refused, 8 a file cannot be read or written, 9 etcd refused, 10 status or doctor found a problem.")
+                .withOptions(
+                        Options.ONCE,
+                        Options.DRY_RUN.describedAs("The same as the command plan."),
+                        Options.CONFIG,
+                        Options.OUTPUT.describedAs("With --once: json also prints the last decision."),
+                        Options.TIMEOUT.describedAs("How long --once waits, such as 90s or 5m."),
+                        Options.FORCE_NEW_CLUSTER,
+                        Options.VERSION)
+                .withExample("--once", "Decide how etcd starts. Run it before each start of etcd.")
+                .withExample("", "Keep the members in line with the group, and save snapshots.");
+    }
+
+    @Override
+    public Report run(Session session) throws Exception {
+        Invocation invocation = session.invocation();
+        if (invocation.has(Options.DRY_RUN)) {
+            return runOnce(Mode.PLAN, session);
+        }
+        return invocation.has(Options.ONCE) ? runOnce(Mode.ONCE, session) : runPeriodically(session);
+    }
+
+    static Overrides overrides(Mode mode, Invocation invocation) {
+        // An empty text is a value: it may come from a variable that is not set.
+        Optional<String> forced = invocation.value(Options.FORCE_NEW_CLUSTER);
+        return new Overrides(
+                mode,
+                !invocation.has(Options.ONCE),
+                invocation.value(Options.CONFIG),
+                invocation.value(Options.TIMEOUT),
+                forced.filter(cluster -> !cluster.equals(Options.NO_VALUE)),
+                forced.equals(Optional.of(Options.NO_VALUE)),
+                Optional.empty());
+    }
+
+    static Report runOnce(Mode mode, Session session) throws Exception {
+        Settings settings = load(overrides(mode, session.invocation()), session);
+        Duration limit = settings.reconcile().timeout().plus(GRACE);
+        Thread watchdog = ProcessExit.after(limit, () -> ProcessExit.halt(limit));
+        try {
+            RunResult outcome = ReconcilerRunner.runOnce(settings);
+            // One-shot mode has logged its decisions.
+            boolean shown = mode == Mode.PLAN || session.invocation().output() != OutputFormat.TEXT;
+            return shown && outcome.exitCode() == ExitCode.DONE ? withDecision(outcome, settings) : ended(outcome);
+        } finally {
+            watchdog.interrupt();
+        }
+    }
+
+    private static Report runPeriodically(Session session) throws Exception {
+        if (session.invocation().has(Options.TIMEOUT)) {
+            throw new Misuse("--timeout requires --once or plan");
+        }
+        if (session.terminal().isInteractive()) {
+            session.terminal()
+                    .errors()
+                    .println(
+                            "etcd-aws: starting periodic mode, which runs until Ctrl-C. To see the cluster, run etcd-aws status; for all commands, etcd-aws help");
+        }
+        Overrides overrides = overrides(Mode.PERIODIC, session.invocation());
+        Settings settings = load(overrides, session);
+        if (session.invocation().output() != OutputFormat.TEXT) {
+            log().warn("--output has no effect on periodic mode. For a log in JSON, set ETCD_AWS_LOG_FORMAT=json");
+        }
+        return ended(ReconcilerRunner.runPeriodically(settings, overrides, session.environment()));
+    }
+
+    private static Settings load(Overrides overrides, Session session) {
+        Settings settings = Settings.load(overrides, session.environment());
+        Logging.apply(settings.log());
+        log().debug("the settings are read");
+        settings.aws().network().describeProxies().ifPresent(log()::info);
+        settings.warnings().forEach(warning -> log().warn("{}", warning));
+        return settings;
+    }
+
+    private static Report withDecision(RunResult outcome, Settings settings) {
+        log().info("{}", outcome.message());
+        return outcome.decision()
+                .flatMap(decision ->
+                        outcome.observation().map(seen -> new PlanReport(decision, seen, settings.peersFile())))
+                .map(PlanReport::report)
+                .orElseGet(() -> Report.of("", Map.of("message", outcome.message())));
+    }
+
+    private static Report ended(RunResult outcome) {
+        if (outcome.exitCode() != ExitCode.DONE) {
+            return Report.NOTHING.failing(outcome.exitCode(), outcome.message());
+        }
+        log().info("{}", outcome.message());
+        return Report.NOTHING;
+    }
+
+    /** Created on demand, because the help needs no log. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(RunCommand.class);
+    }
+}

@@ -1,5 +1,0 @@
-/** Looks back at what keys were, and puts them back in the running cluster. */
-@NullMarked
-package io.etcdaws.undo;
-
-import org.jspecify.annotations.NullMarked;

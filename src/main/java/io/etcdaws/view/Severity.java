@@ -1,9 +1,0 @@
-package io.etcdaws.view;
-
-/** The status of an item, which determines its colour. */
-public enum Severity {
-    GOOD,
-    /** Something changes, or a failure would stop the cluster. */
-    BUSY,
-    BAD
-}

@@ -1,0 +1,42 @@
+package io.etcdaws.backup.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.backup.rules.undo.Escapes;
+import io.etcdaws.backup.rules.undo.HistoryEntry;
+import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.undo.Difference;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** People see UTF-8, and programs get the released encoding. */
+final class KeysInJsonTest {
+    private static final Key KEY = Key.parse("/Käse\\x00");
+    private static final Optional<String> VALUE =
+            Optional.of(Escapes.ofValue("5 €\\".getBytes(StandardCharsets.UTF_8)));
+
+    @Test
+    void historyEscapesEachByteBeyondAscii() {
+        JsonObject json = HistoryReport.json(
+                HistoryEntry.ofWrite(2, Optional.empty(), KEY, new HistoryEntry.Value(true, 6, false, VALUE)));
+        assertEscaped(json, "value");
+    }
+
+    @Test
+    void undoDoesTheSame() {
+        JsonObject json = UndoReport.group(1, Stream.of(new Difference.Listed(KEY, VALUE, VALUE)))
+                .getAsJsonArray("keys")
+                .get(0)
+                .getAsJsonObject();
+        assertEscaped(json, "now");
+        assertEscaped(json, "then");
+    }
+
+    private static void assertEscaped(JsonObject json, String value) {
+        assertEquals("/K\\xc3\\xa4se\\x00", json.get("key").getAsString());
+        assertEquals("5 \\xe2\\x82\\xac\\x5c", json.get(value).getAsString());
+    }
+}

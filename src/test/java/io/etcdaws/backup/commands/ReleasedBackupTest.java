@@ -1,0 +1,73 @@
+package io.etcdaws.backup.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.startup.wiring.CommandLines;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Opens the backup that e5468a21 wrote, the first release with recorded changes. */
+class ReleasedBackupTest {
+    private static final Path STORED =
+            Path.of("src/test/resources/released/e5468a21/stored").toAbsolutePath();
+    private static final SnapshotId SNAPSHOT =
+            SnapshotId.parse("6e9eba22d9bfbb40/2026-12-27T153000Z").orElseThrow();
+
+    @Test
+    void listsEachRecordedChangeWithItsValue() {
+        CommandLines lines = new CommandLines();
+        lines.environment.put("ETCD_AWS_METADATA_ENDPOINT", "http://127.0.0.1:1");
+
+        ExitCode code = lines.run("history --prefix shop/ --values --since 2020-01-01T00:00:00Z --from file://" + STORED
+                + "/snapshots/etcd-1");
+
+        assertEquals(ExitCode.DONE, code, lines::errors);
+        String expected = "(?s).*revision 2  created shop/apples[^\n]*12.*revision 3  created shop/till[^\n]*open"
+                + ".*revision 4  changed shop/apples[^\n]*11.*15:51:40.476Z  revision 5  deleted shop/apples.*";
+        assertTrue(lines.results().matches(expected), lines::results);
+    }
+
+    @Test
+    void readsTheSnapshotWithItsMemberAndItsDrill() throws IOException {
+        Snapshots snapshots = in("snapshots");
+        Snapshot snapshot = snapshots.find(SNAPSHOT).orElseThrow();
+
+        assertEquals(
+                Optional.of(MemberId.parseHex("c8e56121b6836f64")),
+                snapshot.provenance().member());
+        assertEquals(Optional.of(SNAPSHOT), snapshots.lastDrilled());
+        try (InputStream data = snapshots.open(snapshot)) {
+            assertEquals(snapshot.size() + 32, data.readAllBytes().length, "the database and its checksum");
+        }
+    }
+
+    @Test
+    void readsTheMarksAndTheGap() throws IOException {
+        ChangeFiles changes = in("marked").changesOf(SNAPSHOT.cluster());
+        Instant at = Instant.parse("2026-12-27T15:52:00Z");
+
+        assertEquals(List.of(SNAPSHOT), in("snapshots").unmarked().toList());
+        assertEquals(List.of(SNAPSHOT), in("marked").list());
+        assertEquals(List.of(), in("marked").unmarked().toList());
+        assertEquals(List.of(new ChangeFile(4, 5, at, 0, false)), changes.suspectBetween(1, 9));
+        assertEquals("etcd has compacted them", changes.reasonOf(new ChangeFile(6, 9, at, 0, true)));
+    }
+
+    private static Snapshots in(String directory) {
+        return Snapshots.of(new DirectoryStore(STORED.resolve(directory)), "etcd-1");
+    }
+}

@@ -1,0 +1,157 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.HandClock;
+import io.etcdaws.Samples;
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.Overflow;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.FaultyStore;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.etcd.client.FakeChangeSource;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.JobRunner;
+import io.etcdaws.startup.wiring.JobBench;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
+final class RecordingCluster implements AutoCloseable {
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    final FakeChangeSource etcd = new FakeChangeSource();
+    final HandClock clock = new HandClock();
+    final FaultyStore store;
+    final Snapshots snapshots;
+    final ChangeFiles files;
+    Duration interval = Duration.ofSeconds(5);
+    Duration snapshotInterval = Duration.ofMinutes(30);
+    Overflow.Limits limits;
+
+    private final Path directory;
+    private final List<Program> running = new ArrayList<>();
+
+    /** Periodic mode on one node. */
+    final class Program {
+        final Observation seen;
+        final JobBench jobs = new JobBench(clock);
+        Agreement agreement = Agreement.UNKNOWN;
+        RecorderState state =
+                new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
+        private Instant nextStep = clock.instant();
+
+        private Program(String node) {
+            seen = observationOf(node);
+            jobs.store = store;
+            jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> etcd));
+            jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
+            jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
+            jobs.start(new JobRunner.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, limits)));
+            jobs.start("extra-snapshot");
+        }
+
+        private void step() {
+            jobs.verdict(agreement);
+            jobs.round(seen);
+            RecordJob.State after = jobs.state(RecordJob.State.class);
+            state = after.recorder().orElse(state);
+            nextStep = after.nextStep();
+        }
+
+        /** It takes no more steps, and saves nothing. */
+        void kill() {
+            nextStep = Instant.MAX;
+        }
+
+        void stop() {
+            running.remove(this);
+            jobs.tell(new JobRunner.Stop(new CompletableFuture<>()));
+        }
+    }
+
+    RecordingCluster(Path directory) throws IOException {
+        this.directory = directory;
+        store = new FaultyStore(directory.resolve("store"));
+        store.clock = clock::instant;
+        snapshots = Snapshots.of(store, observationOf("a").group().name());
+        files = snapshots.changesOf(Samples.CLUSTER);
+        limits = new Overflow.Limits(16 * 1024 * 1024, directory, 0, 0);
+        snapshots.saveFrom(etcd::snapshot, clock.instant(), clock.instant());
+        clock.forward(Duration.ofSeconds(1));
+    }
+
+    static Observation observationOf(String node) {
+        return Scene.running(node, "a voter", "b voter", "c leader").observation();
+    }
+
+    Program start(String node) {
+        Program program = new Program(node);
+        running.add(program);
+        return program;
+    }
+
+    /** Lets time pass without a write. */
+    void idle(long seconds) {
+        run(Duration.ofSeconds(seconds), 0);
+    }
+
+    /** Lets time pass with ten writes a second, and returns the last revision. */
+    long busy(long seconds) {
+        run(Duration.ofSeconds(seconds), 1);
+        return etcd.write(0);
+    }
+
+    void run(Duration time, int writesPerTick) {
+        for (long ticks = time.dividedBy(TICK); ticks > 0; ticks--) {
+            etcd.write(writesPerTick);
+            for (Program program : running) {
+                etcd.awaitWatchesRead();
+                if (!program.nextStep.isAfter(clock.instant())) {
+                    program.step();
+                }
+            }
+            etcd.awaitWatchesRead();
+            clock.forward(TICK);
+        }
+    }
+
+    List<ChangeFile> saved() throws IOException {
+        List<ChangeFile> all = new ArrayList<>();
+        files.visitAfter(0, all::add);
+        return all;
+    }
+
+    /** The revision that a restore reaches from an earlier one. It reads and checks each file. */
+    long restorableFrom(long revision) throws IOException {
+        Path copies = Files.createTempDirectory(directory, "copies");
+        return FetchedChanges.from(files, revision, Moment.LATEST, Long.MAX_VALUE, copies)
+                .revision();
+    }
+
+    /** The oldest first. */
+    List<Long> snapshotRevisions() throws IOException {
+        return snapshots.catalog().readable().stream()
+                .map(Snapshot::revision)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running).forEach(Program::stop);
+    }
+}

@@ -1,0 +1,484 @@
+package io.etcdaws.backup.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.record.SnapshotWishes;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.FaultyStore;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Agreement.Verdict;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.startup.wiring.JobBench;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The jobs that save, drill, prune and mark snapshots run on the node of a cluster's only member. */
+class SnapshotJobsTest {
+    @TempDir
+    Path directory;
+
+    private Instant now = Instant.parse("2026-01-01T12:10:00Z");
+    private Duration clockAhead = Duration.ZERO;
+    private boolean etcdAnswers = true;
+    private boolean canBeRestored = true;
+    private Duration storeAhead = Duration.ZERO;
+    private Agreement agreement = Agreement.UNKNOWN;
+    private FaultyStore store;
+    private int streams;
+    private final List<String> drilled = new ArrayList<>();
+
+    private Snapshots snapshots;
+    private JobBench jobs;
+
+    @BeforeEach
+    void start() {
+        store = new FaultyStore(directory);
+        store.clock = () -> now.plus(storeAhead);
+        snapshots = Snapshots.of(store, "etcd");
+        jobs = new JobBench(new SystemMonotonicClock(
+                () -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond())));
+        jobs.store = store;
+        jobs.drill = this::drill;
+        ChangeSource member =
+                JobBench.answering(ChangeSource.class, Map.of("snapshot", () -> EtcdException.await(stream())));
+        jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> member));
+        jobs.start("snapshot", "drill", "prune", "mark-suspect");
+    }
+
+    @Test
+    void savesOneSnapshotInEachInterval() throws IOException {
+        rounds(90, Duration.ofMinutes(1));
+
+        assertEquals(
+                List.of(
+                        "c1/2026-01-01T133000Z",
+                        "c1/2026-01-01T130000Z",
+                        "c1/2026-01-01T123000Z",
+                        "c1/2026-01-01T120000Z"),
+                snapshots.list().stream().map(Object::toString).toList());
+        assertEquals(4, streams);
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-36, 24 * 400})
+    void usesTheStoresClock(long hoursAhead) throws IOException {
+        clockAhead = Duration.ofHours(hoursAhead);
+        savesOneSnapshotInEachInterval();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false, false", "1, true, false", "1, true, true", "9600, true, false"})
+    void goesOnAfterTheClockStepsBack(int hours, boolean ofStoreToo, boolean restarts) throws IOException {
+        rounds(120, Duration.ofMinutes(1));
+        if (restarts) {
+            start();
+        }
+        clockAhead = Duration.ofHours(-hours);
+        storeAhead = ofStoreToo ? clockAhead : Duration.ZERO;
+
+        for (int i = 0; i < 4; i++) {
+            int before = streams;
+            rounds(34, Duration.ofMinutes(1));
+            assertTrue(streams > before && streams <= before + 2, streams + " after " + before);
+            assertTrue(snapshots.list().size() == streams || hours > 24, "each stream was saved");
+        }
+    }
+
+    @Test
+    void reportsFailingBackupsInTimeAfterTheClockSteppedBack() {
+        rounds(120, Duration.ofMinutes(1));
+        clockAhead = Duration.ofHours(-1);
+        storeAhead = clockAhead;
+        store.create = name -> {
+            throw new IOException("the disk is full");
+        };
+
+        rounds(90, Duration.ofMinutes(1));
+
+        assertEquals(List.of(Condition.Kind.BACKUPS_FAILING, Condition.Kind.JOB_FAILED), jobs.kinds());
+    }
+
+    @Test
+    void theIntervalHasASnapshotAlthoughADescriptionWasNotWritten() throws IOException {
+        store.failOnce(".json", new IOException("503"));
+
+        rounds(10, Duration.ofMinutes(1));
+
+        assertEquals("[c1/2026-01-01T121300Z]", snapshots.list().toString());
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void leavesItToANodeThatHasSavedOne() throws IOException {
+        Instant due = Instant.parse("2026-01-01T12:00:00Z");
+        snapshots.saveFrom(() -> member(), due, due);
+
+        round();
+
+        assertEquals(0, streams);
+        assertEquals(due, jobs.backups.orElseThrow().newest().orElseThrow().id().at());
+    }
+
+    @Test
+    void aSnapshotOfANodeWhoseClockWasAheadStopsNoOthers() throws IOException {
+        Instant ahead = now.plus(Duration.ofDays(400));
+        snapshots.saveFrom(() -> member(), ahead, ahead);
+
+        round();
+
+        assertEquals(2, snapshots.list().size());
+    }
+
+    @Test
+    void triesAgainAfterATenthOfTheIntervalAndReportsWhy() throws IOException {
+        etcdAnswers = false;
+        round();
+        round();
+        assertEquals(1, streams);
+        assertTrue(
+                jobs.backups.orElseThrow().condition().orElseThrow().message().contains("connection refused"));
+
+        etcdAnswers = true;
+        now = now.plus(Duration.ofMinutes(3));
+        round();
+
+        assertEquals(1, snapshots.list().size());
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void makesUpForTheFirstDrillOfANodeThatIsGone() throws IOException {
+        snapshots.saveFrom(() -> member(), now, now);
+        rounds(6, Duration.ofSeconds(10));
+        assertEquals(List.of(), drilled, "the node that saved it comes first");
+        rounds(10, Duration.ofMinutes(1));
+        assertEquals(List.of("c1/2026-01-01T121000Z"), drilled);
+        assertEquals(0, streams);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void savesANewSnapshotForTheFirstDrillIfTheNewestCannotBeCompared(boolean ofAnotherNode) throws IOException {
+        Instant first = now;
+        if (ofAnotherNode) {
+            snapshots.saveFrom(() -> member(), now, now);
+        }
+        jobs.drill = (in, snapshot, seen) -> {
+            if (snapshot.takenAt().equals(first)) {
+                throw new Drill.NotCompared("compacted");
+            }
+            return drill(in, snapshot, seen);
+        };
+        jobs.reload();
+        for (int i = 0; i < 60; i++) {
+            rounds(1, Duration.ofSeconds(10));
+            assertEquals(List.of(), jobs.kinds());
+        }
+        assertEquals(List.of("c1/2026-01-01T121110Z"), drilled);
+        assertEquals(2, snapshots.list().size());
+    }
+
+    @Test
+    void repeatsAFailedFirstDrillLessAndLessOften() {
+        canBeRestored = false;
+        rounds(15, Duration.ofMinutes(1));
+        assertEquals(4, drilled.size(), "after 0, 1, 3 and 7 minutes");
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        canBeRestored = true;
+        round();
+        assertEquals(List.of(), jobs.kinds());
+        assertEquals(1, streams);
+    }
+
+    @Test
+    void triesARestoreOnceAWeek() throws IOException {
+        rounds(30, Duration.ofHours(12));
+
+        assertEquals(List.of("c1/2026-01-01T120000Z", "c1/2026-01-08T120000Z", "c1/2026-01-15T120000Z"), drilled);
+    }
+
+    @Test
+    void backupsAreGoodAlsoIfTheStoreRefusesToDelete() throws IOException {
+        store.delete = name -> {
+            throw new IOException("s3:DeleteObject was denied");
+        };
+        for (int day = 0; day < 15; day++) {
+            rounds(1, Duration.ofDays(1));
+            assertEquals(List.of(), jobs.kinds());
+        }
+
+        assertEquals(15, snapshots.list().size());
+        assertEquals(3, drilled.size());
+    }
+
+    @Test
+    void aRetentionThatMayMeanAMonthPrunesNothingAndIsACondition() throws IOException {
+        jobs.variables.put("ETCD_AWS_CHANGES_RETENTION", "1M");
+        jobs.reload();
+        rounds(15, Duration.ofDays(1));
+
+        assertEquals(15, snapshots.list().size());
+        assertEquals(List.of(Condition.Kind.JOB_FAILED), jobs.kinds());
+
+        jobs.variables.put("ETCD_AWS_CHANGES_RETENTION", "1d");
+        jobs.reload();
+        rounds(1, Duration.ofDays(1));
+
+        assertTrue(snapshots.list().size() < 15);
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void aFailedDrillIsAConditionUntilANodeHasRestoredTheSnapshot() throws IOException, Drill.Skipped {
+        canBeRestored = false;
+        round();
+
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(1, snapshots.list().size());
+
+        Snapshot repaired = snapshots.find(snapshots.list().get(0)).orElseThrow();
+        snapshots.drill(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
+        now = now.plus(Duration.ofMinutes(30));
+        round();
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSkippedDrillIsAConditionAtOnceOrIfItMayPassTheSecondTime(boolean mayPass) throws Exception {
+        jobs.drill = (in, snapshot, seen) -> {
+            throw mayPass ? new Drill.NotCompared("compacted") : new Drill.Skipped("no room");
+        };
+        jobs.reload();
+        round();
+        assertEquals(mayPass ? List.of() : List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+        rounds(4, Duration.ofHours(12));
+        assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+
+        snapshots.drill(
+                snapshots.catalog().readable().get(0), (in, snapshot, seen) -> "another node has room", observation());
+        rounds(2, Duration.ofHours(1));
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void aDrillThatIsCancelledIsNotNotedAsFailed() throws IOException {
+        round();
+        Snapshot saved = snapshots.find(snapshots.list().get(0)).orElseThrow();
+        List<String> written = new ArrayList<>();
+        store.create = written::add;
+        Drill cancelled = (in, snapshot, seen) -> {
+            Thread.currentThread().interrupt();
+            throw new CancellationException();
+        };
+
+        assertThrows(CancellationException.class, () -> snapshots.drill(saved, cancelled, observation()));
+
+        assertTrue(Thread.interrupted());
+        assertEquals(List.of(), written);
+    }
+
+    @Test
+    void aReloadKeepsWhatIsKnownUnlessTheLocationChanges() throws IOException {
+        canBeRestored = false;
+        round();
+        jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", "1h");
+        jobs.reload();
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        round();
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(1, streams);
+
+        canBeRestored = true;
+        jobs.store = new FaultyStore(directory.resolve("other"));
+        jobs.variables.put("ETCD_AWS_SNAPSHOT_LOCATION", "file:///other");
+        jobs.reload();
+        round();
+        assertEquals(List.of(), jobs.kinds());
+        assertEquals(1, Snapshots.of(jobs.store, "etcd").list().size());
+    }
+
+    private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
+        agreement = new Agreement(verdict, observation().identity(), agreedAt, List.of());
+    }
+
+    private List<String> suspect() throws IOException {
+        return snapshots.catalog().readable().stream()
+                .filter(Snapshot::isSuspect)
+                .map(it -> it.id().at().toString().substring(11, 16))
+                .toList();
+    }
+
+    @Test
+    void aMemberThatDiffersSavesNoneAndThoseSinceItAgreedAreMarkedOnProof() throws IOException {
+        rounds(25, Duration.ofMinutes(1));
+        Optional<Instant> agreedAt = Optional.of(now);
+        verdict(Verdict.AGREES, agreedAt);
+        rounds(60, Duration.ofMinutes(1));
+        verdict(Verdict.DIFFERS, agreedAt);
+        rounds(60, Duration.ofMinutes(1));
+        assertEquals(4, streams);
+        assertEquals(List.of(), suspect());
+
+        verdict(Verdict.PROVEN_TO_DIFFER, agreedAt);
+        rounds(60, Duration.ofMinutes(1));
+        assertEquals(4, streams);
+        assertEquals(List.of("13:30", "13:00"), suspect());
+        assertEquals(
+                "c1/2026-01-01T123000Z",
+                jobs.backups.orElseThrow().newest().orElseThrow().id().toString());
+    }
+
+    @Test
+    void afterARestartTheSnapshotsSayWhenTheMemberLastAgreed() throws IOException {
+        rounds(25, Duration.ofMinutes(1));
+        verdict(Verdict.AGREES, Optional.of(now));
+        rounds(30, Duration.ofMinutes(1));
+        start();
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        round();
+        assertEquals(List.of("13:00"), suspect());
+    }
+
+    @Test
+    void marksAfterTheRebuildIfTheStoreWasDownAndSavesAGoodOne() throws IOException {
+        round();
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        store.failOnce(".txt", new IOException("503"));
+        round();
+        assertEquals(List.of(), suspect());
+        agreement = Agreement.UNKNOWN;
+        rounds(5, Duration.ofMinutes(1));
+        assertEquals(List.of("12:00"), suspect());
+        assertEquals(
+                "[c1/2026-01-01T121300Z, c1/2026-01-01T120000Z]",
+                snapshots.list().toString());
+    }
+
+    @Test
+    void deletesASuspectSnapshotWithItsMarkADayAfterAGoodOne() throws IOException {
+        round();
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        rounds(3, Duration.ofDays(1));
+        assertEquals(List.of("12:00"), suspect());
+        agreement = Agreement.UNKNOWN;
+        round();
+        assertEquals(List.of(), store.list("etcd/c1/suspect-"));
+        assertEquals("[c1/2026-01-04T120000Z]", snapshots.list().toString());
+    }
+
+    @Test
+    void showsWhenASnapshotWasTakenBesideTheTimeInItsName() throws IOException {
+        jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", "1d");
+        jobs.reload();
+        round();
+
+        String listed = snapshots.catalog().readable().get(0).summary();
+        assertTrue(listed.startsWith("c1/2026-01-01T000000Z  revision 42, taken at 2026-01-01T12:10:00Z"), listed);
+        assertEquals(
+                "c1/2026-01-01T000000Z (taken at 2026-01-01T12:10:00Z)",
+                jobs.backups.orElseThrow().newest().orElseThrow().toString());
+    }
+
+    @Test
+    void marksAnExtraSnapshotThatWasStillBeingUploaded() throws IOException {
+        jobs.start("extra-snapshot");
+        round();
+        now = now.plusSeconds(60);
+        CompletableFuture<Boolean> uploaded = new CompletableFuture<>();
+        store.create = name -> {
+            if (name.endsWith(".json")) {
+                uploaded.join();
+            }
+        };
+        jobs.awaitsWork = false;
+        jobs.states.publish(new RecordJob.State(
+                now,
+                now,
+                Optional.empty(),
+                Optional.of(new SnapshotWishes.Wish(now, "of a gap", OptionalLong.empty()))));
+        jobs.settle();
+        jobs.awaitsWork = true;
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        round();
+
+        uploaded.complete(true);
+
+        Awaitility.await().pollInSameThread().untilAsserted(() -> {
+            round();
+            assertEquals(2, suspect().size());
+        });
+    }
+
+    private String drill(Snapshots in, Snapshot snapshot, Observation seen) throws IOException {
+        drilled.add(snapshot.id().toString());
+        if (!canBeRestored) {
+            throw new IOException("etcd does not start");
+        }
+        return "it is good";
+    }
+
+    private void rounds(int count, Duration pause) {
+        for (int i = 0; i < count; i++) {
+            round();
+            now = now.plus(pause);
+        }
+    }
+
+    private void round() {
+        jobs.verdict(agreement);
+        jobs.round(observation());
+    }
+
+    private CompletionStage<MemberSnapshot> stream() {
+        streams++;
+        return etcdAnswers
+                ? CompletableFuture.completedFuture(member())
+                : CompletableFuture.failedFuture(
+                        new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "connection refused"));
+    }
+
+    private static MemberSnapshot member() {
+        return FaultyStore.member(42, new byte[0]);
+    }
+
+    private Observation observation() {
+        return Samples.observation(
+                now,
+                Samples.SELF,
+                Samples.group(Samples.instance(1)),
+                DataDirectory.UNIDENTIFIED,
+                Map.of(Samples.SELF.address(), Samples.serving(1, Samples.A)));
+    }
+}

@@ -1,0 +1,239 @@
+package io.etcdaws.backup.restore;
+
+import static io.etcdaws.Samples.SELF;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A group of two, in which much time passes between observations. The other node confirms at once that it has no old
+ * data, and etcd starts here as soon as it may. If the other node does not confirm, every second answer from AWS omits
+ * it.
+ */
+final class FakeSite implements Site {
+    /** The cluster whose ids are in {@code Samples.writeAheadLog(0)}. */
+    static final String RESTORED = "31c6e9f19e0fb0d9";
+
+    /** The process was killed. */
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final Path data;
+    private boolean complete = true;
+    private Instant now = Instant.now();
+    private Instant clock = now;
+    private Duration passed = Duration.ZERO;
+    String said = "";
+    String tag = "c1";
+    Optional<Snapshots> snapshots = Optional.empty();
+
+    /** The restore is interrupted once, at this call counted from now. */
+    int callsLeft = Integer.MAX_VALUE;
+
+    boolean othersConfirm = true;
+    boolean othersCancel;
+    boolean mayTag = true;
+    boolean etcdServes = true;
+    boolean unitRuns = true;
+    boolean killedAfterTagging;
+
+    FakeSite(Path data) {
+        this.data = data;
+    }
+
+    private void count() {
+        callsLeft--;
+        if (callsLeft == 0) {
+            throw new Killed();
+        }
+    }
+
+    @Override
+    public Observation observe() {
+        count();
+        if (othersConfirm && !tag.contains("fenced")) {
+            tag = tag.replace(" on i-0000000a", " on i-0000000a fenced i-0000000b");
+        }
+        if (othersCancel && tag.startsWith("restoring")) {
+            tag = "c1";
+        }
+        complete = othersConfirm || !complete;
+        DataDirectory here = new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty())
+                .inspect()
+                .directory();
+        now = now.plusSeconds(20);
+        passed = passed.plusSeconds(20);
+        Group group = new Group(
+                "etcd",
+                2,
+                Stream.of(Samples.instance(1), Samples.instance(2))
+                        .limit(complete ? 2 : 1)
+                        .toList(),
+                Optional.of(ClusterTag.parse(tag)));
+        return Samples.observation(now, SELF, group, here, Map.of(SELF.address(), etcd(here)));
+    }
+
+    /** Only the restored data can start: the old cluster has no quorum. */
+    private PeerState etcd(DataDirectory here) {
+        Optional<DataDirectory.Identity> restored =
+                here.identity().filter(own -> own.cluster().toString().equals(RESTORED));
+        return restored.isEmpty() || !unitRuns
+                ? new PeerState.NotServing()
+                : Samples.serving(
+                        restored.get().cluster(),
+                        restored.get().member(),
+                        List.of(),
+                        Optional.of(new MemberId(1)),
+                        true,
+                        false);
+    }
+
+    @Override
+    public void writeTag(ClusterTag written, Observation observation) throws CommandFailed {
+        count();
+        if (!mayTag) {
+            throw new CommandFailed(ExitCode.AWS, "cannot write the group's tag: not allowed");
+        }
+        tag = written.toString();
+        if (killedAfterTagging && written.restore().isPresent()) {
+            throw new Killed();
+        }
+    }
+
+    @Override
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        return addresses.stream().collect(Collectors.toMap(address -> address, address -> new PeerState.NotServing()));
+    }
+
+    @Override
+    public MemberSnapshot snapshotOf(Address member) {
+        count();
+        throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
+    }
+
+    @Override
+    public SnapshotStore store(URI location) {
+        return new DirectoryStore(Path.of(location.getPath()));
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return InputStream.nullInputStream();
+    }
+
+    @Override
+    public Replay replay(EtcdTool tool) throws IOException {
+        throw new IOException("this site has no etcd");
+    }
+
+    @Override
+    public boolean tryLock() {
+        return true;
+    }
+
+    @Override
+    public void unlock() {}
+
+    @Override
+    public OptionalLong usersVersion(Address member) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public void requireMemory(long size) {}
+
+    @Override
+    public Optional<String> serveInScratch(Path dataDirectory) throws IOException {
+        count();
+        if (!etcdServes) {
+            throw new IOException("etcd does not start with the restored data: unsupported version");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void endOldAlarms(Observation observation) {
+        throw new AssertionError("there is no alarm");
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(label, System.err, false);
+    }
+
+    @Override
+    public OptionalLong revision(Address address) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public Optional<Snapshots> snapshots(Observation observation) {
+        return snapshots;
+    }
+
+    @Override
+    public void say(String line) {
+        count();
+        said += line + "\n";
+    }
+
+    @Override
+    public boolean confirm(String question) {
+        return true;
+    }
+
+    @Override
+    public Instant now() {
+        return clock;
+    }
+
+    @Override
+    public void sleep(Duration time) {
+        passed = passed.plus(time);
+        clock = clock.plus(time);
+    }
+
+    @Override
+    public Supplier<Duration> stopwatch() {
+        Duration start = passed;
+        return () -> passed.minus(start);
+    }
+
+    @Override
+    public Optional<ChangeSource.Confirmed> confirmed(Observation seen) {
+        return Optional.empty();
+    }
+}

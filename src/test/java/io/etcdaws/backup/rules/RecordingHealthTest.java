@@ -1,0 +1,66 @@
+package io.etcdaws.backup.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.Condition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecordingHealthTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Restorable.Span SPAN = new Restorable.Span(Samples.T0, Samples.T0.plusSeconds(60), 1, 50);
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            4  | 0  | 2  | 4  | ''
+            65 | 0  | 2  | 65 | ''
+            66 | 0  | 2  | 66 | the backup of the changes is more than 65 s behind
+            4  | 0  | 30 | 34 | ''
+            4  | 0  | 70 | 74 | the backup of the changes is more than 65 s behind: the store or etcd does not answer the recorder
+            0  | 59 | 2  | 0  | ''
+            0  | 61 | 2  | 0  | this node cannot record the changes: denied
+            0  | 50 | 20 | 20 | this node cannot record the changes: denied
+            """)
+    void needsAttentionOnlyAfterAMinute(int behind, int failing, int age, int shown, String message) {
+        Optional<RecorderState.Failure> failure = Optional.of(
+                        new RecorderState.Failure("denied", Duration.ofSeconds(failing)))
+                .filter(it -> failing > 0);
+        RecorderState state =
+                new RecorderState(true, Optional.empty(), Duration.ofSeconds(behind), failure, Optional.empty());
+
+        RecordingHealth health = RecordingHealth.of(INTERVAL, state, Duration.ofSeconds(age), Optional.empty());
+
+        assertEquals(Optional.of(Duration.ofSeconds(shown)), health.behind());
+        assertEquals(message, health.condition().map(Condition::message).orElse(""));
+    }
+
+    @Test
+    void aGapNeedsAttentionUntilASnapshotEndsItAndIsShownAfterThat() {
+        RecordingHealth open = RecordingHealth.estimate(
+                INTERVAL, new Restorable(List.of(SPAN), true), OptionalLong.empty(), SPAN.to());
+        RecordingHealth ended = Samples.recording(Duration.ZERO);
+
+        assertEquals(Optional.of(Condition.Kind.RECORDING_GAP), open.condition().map(Condition::kind));
+        assertEquals(Optional.empty(), ended.condition());
+        assertTrue(ended.summary().contains("after a gap"), ended.summary());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 0", "51, 3600"})
+    void withoutARecorderOnlyAClusterWithLaterChangesIsBehind(long ofMember, long seconds) {
+        RecordingHealth health = RecordingHealth.estimate(
+                INTERVAL,
+                new Restorable(List.of(SPAN), false),
+                OptionalLong.of(ofMember),
+                SPAN.to().plusSeconds(3600));
+
+        assertEquals(Optional.of(Duration.ofSeconds(seconds)), health.behind());
+    }
+}

@@ -1,0 +1,87 @@
+package io.etcdaws.health;
+
+import static io.etcdaws.ScriptedServer.xml;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.etcdaws.ScriptedServer;
+import io.etcdaws.backup.store.S3Store;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.config.Defaults;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DoctorCommandTest {
+    @Test
+    void theVerdictInJsonIsALevelAndAText() {
+        assertEquals(
+                "{\"level\":\"ok\",\"text\":\"Healthy: 3 of 3 voters, one can fail\"}",
+                DoctorCommand.report(ClusterVerdict.of(3, 3, 3, false), List.of())
+                        .json()
+                        .getAsJsonObject()
+                        .get("verdict")
+                        .toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "METADATA, metadata, enable the metadata service",
+        "GROUP, group, attach the instance",
+        "AWS, permissions, allow it in the role",
+        "ETCD_REFUSED, node, see journalctl"
+    })
+    void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
+        List<Check> checks = List.of(DoctorCommand.failed(new CommandFailed(code, "no answer")));
+
+        JsonObject told = JsonParser.parseString(
+                        DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON))
+                .getAsJsonObject()
+                .getAsJsonArray("checks")
+                .get(0)
+                .getAsJsonObject();
+        assertEquals(check, told.get("name").getAsString());
+        assertEquals("no answer", told.get("finding").getAsString());
+        assertTrue(told.get("fix").getAsString().startsWith(fix), told::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, <Status>Enabled</Status>, ok    bucket: it keeps deleted",
+        "200, <Status>Suspended</Status>, warn  bucket: it keeps no versions",
+        "200, '', warn  bucket: it keeps no versions",
+        "403, '', warn  bucket: cannot tell"
+    })
+    void aBucketWithoutVersionsIsAWarningAndNoFailure(int status, String answer, String said) {
+        ActorTestKit kit = ActorTestKit.create();
+        List<String> credentials = List.of("aws.accessKeyId", "aws.secretAccessKey");
+        credentials.forEach(name -> System.setProperty(name, "test"));
+        URI location = URI.create("s3://bucket");
+        try (ScriptedServer server = ScriptedServer.start()
+                        .otherwise(any ->
+                                xml(status, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
+                SnapshotStore store = new S3Store(
+                        kit.system(), Defaults.AWS.build(), location, "us-east-1", Optional.of(server.url()))) {
+            Report report = DoctorCommand.report(
+                    ClusterVerdict.of(3, 3, 3, false),
+                    BackupFacts.checkVersioning(location, store).stream().toList());
+            assertTrue(report.text().startsWith(said), report.text());
+            assertEquals(ExitCode.DONE, report.exitCode());
+        } finally {
+            credentials.forEach(System::clearProperty);
+            kit.shutdownTestKit();
+        }
+    }
+}

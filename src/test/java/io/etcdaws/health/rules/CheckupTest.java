@@ -1,0 +1,332 @@
+package io.etcdaws.health.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.EarlierSnapshots;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Starts from a healthy cluster of three and breaks one thing at a time. */
+class CheckupTest {
+    private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
+    private static final SnapshotId NEWEST =
+            SnapshotId.parse("c1/2026-01-01T113000Z").orElseThrow();
+
+    private Optional<String> denied = Optional.empty();
+    private Map<Transition, String> missingHooks = Map.of();
+    private Duration clockOff = Duration.ofSeconds(1);
+    private Instant expiry = NOW.plus(Duration.ofDays(100));
+    private String certificate = "/etc/etcd-aws/pki/node.pem";
+    private double diskFree = 0.5;
+    private double slowWrites = 0.001;
+    private long quota = 2_000_000_000;
+    private Optional<SnapshotId> newest = Optional.of(NEWEST);
+    private Optional<String> problem = Optional.empty();
+    private Optional<String> failedDrill = Optional.empty();
+    private Map<MemberId, Set<MemberId>> connections = Map.of();
+    private Optional<EarlierSnapshots> earlier = Optional.empty();
+    private Optional<List<Condition>> open = Optional.empty();
+    private Optional<RecordingHealth> recording = Optional.empty();
+    private Instant lastDrill = NOW.minus(Duration.ofDays(3));
+
+    private static Scene scene() {
+        return Scene.running("a")
+                .data("member 1 of c1")
+                .nodes(
+                        "a leader version 3.6.7, InService running zone=a",
+                        "b voter version 3.6.7, InService running zone=b",
+                        "c voter version 3.6.7, InService running zone=c");
+    }
+
+    private List<Check> checks(Scene scene) {
+        Facts facts = new Facts(
+                NOW,
+                denied,
+                Optional.of(missingHooks).filter(any -> denied.isEmpty()),
+                Optional.of(clockOff),
+                Map.of(certificate, expiry),
+                OptionalDouble.of(diskFree),
+                slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites),
+                OptionalLong.of(quota),
+                connections,
+                new Checkup.Stored(
+                        Backups.after(
+                                NOW,
+                                Duration.ofMinutes(30),
+                                "s3://backups",
+                                newest.map(id -> new SnapshotPoint(id, id.at(), 1)),
+                                Optional.empty(),
+                                failedDrill),
+                        Optional.of(lastDrill),
+                        earlier,
+                        recording,
+                        Optional.empty(),
+                        problem),
+                open);
+        return Checkup.of(scene.observation(), scene.policy(), facts);
+    }
+
+    /** The failing checks, each with the first words of its fix. */
+    private List<String> failing(Scene scene) {
+        return checks(scene).stream()
+                .filter(check -> !check.holds())
+                .map(check -> check.name() + ": " + firstWords(check.fix().orElseThrow()))
+                .toList();
+    }
+
+    private void assertFails(Scene scene, String... checks) {
+        assertEquals(List.of(checks), failing(scene));
+    }
+
+    private static String firstWords(String fix) {
+        return Stream.of(fix.split(" ")).limit(4).collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void showsTheJobsOfPeriodicModeButNotWhatItChecksAnew() {
+        open = Optional.of(List.of(
+                new Condition(Condition.Kind.JOB_STALLED, "it hangs", "restart it"),
+                new Condition(Condition.Kind.DRILL_FAILED, "it has been fixed since", "verify")));
+        assertFails(scene(), "jobs: restart it");
+    }
+
+    @Test
+    void anExpiredCertificateComesBeforeAllAdviceAboutUnreachableNodes() {
+        expiry = NOW.minusSeconds(1);
+        List<String> failing =
+                failing(Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent"));
+        assertEquals(
+                Set.of(
+                        "nodes: first renew the expired",
+                        "cluster: first renew the expired",
+                        "certificates: etcd-aws certificates renew, as"),
+                failing.stream()
+                        .filter(it -> it.matches("(nodes|cluster|certificates):.*"))
+                        .collect(Collectors.toSet()));
+        certificate = "/etc/ssl/own.pem";
+        assertFails(scene(), "certificates: replace that file, which");
+    }
+
+    @Test
+    void onlyChecksThatAllHoldMakeTheVerdictOk() {
+        ClusterVerdict ofMembers = ClusterVerdict.of(scene().observation());
+        assertEquals(ClusterVerdict.Level.UNCHECKED, ofMembers.level());
+        assertEquals(ClusterVerdict.Level.OK, ofMembers.after(checks(scene())).level());
+        assertEquals(
+                ClusterVerdict.Level.WARNING,
+                ofMembers
+                        .after(List.of(Check.warning("bucket", "no versions", "enable them")))
+                        .level());
+        open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
+        assertFails(scene(), "same data: rebuild it");
+        assertEquals(
+                ClusterVerdict.Level.PROBLEM, ofMembers.after(checks(scene())).level());
+    }
+
+    @Test
+    void aNodeWithDataHasHadAClusterAlsoIfNoTagNamesIt() {
+        Scene alone = Scene.of("a").nodes("a silent");
+        assertEquals(
+                "No cluster yet",
+                ClusterVerdict.of(alone.data("empty").observation()).text());
+        assertEquals(
+                "No working cluster found",
+                ClusterVerdict.of(alone.data("member 1 of c1").observation()).text());
+    }
+
+    @Test
+    void aSingleVoterIsAWarning() {
+        Scene alone = Scene.running("a", "a leader version 3.6.7").data("member 1 of c1");
+        assertFails(alone);
+        assertEquals(
+                List.of("give the group three instances"),
+                checks(alone).stream().flatMap(it -> it.fix().stream()).toList());
+    }
+
+    @Test
+    void findsNothingInAHealthyCluster() {
+        assertEquals(List.of(), failing(scene()));
+    }
+
+    @Test
+    void findsARecordingThatIsFarBehind() {
+        recording = Optional.of(Samples.recording(Duration.ofSeconds(4)));
+        assertFails(scene());
+
+        recording = Optional.of(Samples.recording(Duration.ofMinutes(4)));
+        assertFails(scene(), "changes: look for the reason");
+    }
+
+    @Test
+    void namesTheSnapshotsOfAnEarlierGroup() {
+        earlier = SnapshotId.parse("a1/2025-12-01T113000Z").map(id -> new EarlierSnapshots(id, 500));
+        assertFails(scene(), "snapshots: etcd-aws snapshot restore a1/2025-12-01T113000Z");
+    }
+
+    @Test
+    void findsThatTheClusterIsLostAndHowToBringItBack() {
+        Scene lost = scene().peers("a not-serving, b not-serving, c not-serving");
+        assertTrue(failing(lost).contains("cluster: start etcd on the"), failing(lost)::toString);
+    }
+
+    @Test
+    void advisesToKeepAClusterWhosePeerPortsAnswer() {
+        assertEquals(
+                List.of(
+                        "nodes: keep the cluster, and",
+                        "cluster: keep the cluster, and",
+                        "versions: correct the other problems",
+                        "database: correct the other problems"),
+                failing(scene().peers("a unreadable, b unreadable, c unreadable")).stream()
+                        .distinct()
+                        .toList());
+    }
+
+    @Test
+    void findsWhatIsWrongInTheGroupAndTheCluster() {
+        assertFails(scene().desired(4), "group: wait until AWS has");
+        assertFails(scene().peer("c", "silent"), "nodes: open ports 2379 and");
+        assertFails(scene().peer("c", "not-serving"), "nodes: on that node, see:");
+        assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: open port 2380 between");
+        assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
+        assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
+        assertFails(scene().tag("c2"), "tag: if the data of");
+        assertFails(
+                scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),
+                "nodes: open port 2380 between",
+                "nodes: on that node, see:",
+                "nodes: on that node, see:",
+                "cluster: bring back i-0000000b, i-0000000c:");
+    }
+
+    @Test
+    void findsWhatIsWrongWithTheData() {
+        assertFails(scene().data("unknown"), "data: run this as root,");
+        assertFails(scene().data("without-log"), "data: if etcd keeps its");
+        assertFails(scene().data("member 9 of c1"), "data: set etcd.data-dir to the");
+        assertFails(scene().data("member 9 of c1 written-on b"), "data: move etcd's member directory");
+        assertFails(
+                scene().peer("b", "serving version 3.6.7 no-space"),
+                "cluster: correct the other problems",
+                "database: delete keys that are");
+        String corrupt = "serving version 3.6.7 no-quorum corrupt";
+        assertFails(
+                scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt),
+                "cluster: correct the other problems",
+                "database: nothing at first; periodic");
+        quota = 110_000_000;
+        assertFails(scene(), "database: etcd-aws defrag. If that");
+    }
+
+    @Test
+    void findsWhatIsWrongWithTheMachine() {
+        denied = Optional.of("RecordLifecycleActionHeartbeat was denied");
+        assertFails(scene(), "group: allow autoscaling:DescribeLifecycleHooks", "permissions: allow it in the");
+        denied = Optional.empty();
+        missingHooks = Map.of(Transition.TERMINATING, "etcd-aws-terminate");
+        assertFails(scene(), "group: if all nodes run");
+        missingHooks = Map.of();
+        clockOff = Duration.ofSeconds(-30);
+        assertFails(scene(), "clock: start a time service");
+        clockOff = Duration.ZERO;
+        expiry = NOW.plus(Duration.ofDays(20));
+        assertFails(scene(), "certificates: etcd-aws certificates renew, as");
+        expiry = NOW.plus(Duration.ofDays(100));
+        diskFree = 0.05;
+        assertFails(scene(), "disk: delete member.old-* in etcd's");
+        diskFree = 0.5;
+        slowWrites = 0.02;
+        assertFails(scene(), "disk: see \"The disk is");
+        slowWrites = -1;
+        assertFails(scene(), "disk: let this node read");
+    }
+
+    @Test
+    void findsTwoNodesThatCannotReachEachOther() {
+        connections = Map.of(
+                new MemberId(1), Set.of(new MemberId(2), new MemberId(3)),
+                new MemberId(2), Set.of(new MemberId(1)));
+        assertFails(scene(), "nodes: open port 2380 between");
+        assertEquals(
+                List.of("nodes: on that node, see:"),
+                failing(scene().peer("c", "not-serving")),
+                "it is only reported as down");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3.6.11 | 3.7.0 | 3.7 | data-dir                    | false | 0
+            3.6.7  | 3.6.7 | 3.7 | data-dir                    | false | 1
+            3.6.11 | 3.7.0 | 3.6 | data-dir                    | false | 1
+            3.6.11 | 3.7.0 | 3.8 | data-dir                    | false | 1
+            3.6.11 | 3.7.0 | 3.7 | experimental-watch-progress | false | 1
+            3.6.11 | 3.7.0 | 3.7 | enable-v2                   | false | 1
+            3.6.11 | 3.7.0 | 3.7 | proxy-read-timeout          | false | 1
+            3.6.11 | 3.7.0 | 3.7 | ''                          | false | 1
+            3.6.11 | 3.7.0 | 3.7 | data-dir                    | true  | 1
+            """)
+    void findsWhatBlocksAnUpgrade(String one, String other, String to, String option, boolean v2Keys, int blockers) {
+        Scene scene =
+                Scene.running("a", "a leader version " + one, "b voter version " + one, "c voter version " + other);
+        Set<String> options = option.isEmpty() ? Set.of() : Set.of(option);
+        List<Check> checks = Upgrade.to(EtcdVersion.parse(to), scene.observation(), options, v2Keys);
+        assertEquals(blockers, checks.stream().filter(check -> !check.holds()).count());
+    }
+
+    @Test
+    void knowsWhetherThisNodeUpgradesTheCluster() {
+        assertFalse(upgrades(scene()));
+        assertFalse(upgrades(scene().peer("a", "serving leader version 3.5.9")), "it goes back");
+        assertTrue(upgrades(scene().peer("a", "serving leader version 3.6.10")));
+        assertTrue(upgrades(scene().peer("a", "serving leader version 3.7.0")));
+        assertTrue(upgrades(scene().peer("c", "silent")), "nobody knows");
+        assertTrue(upgrades(scene().peer("a", "silent")), "nobody knows");
+    }
+
+    private static boolean upgrades(Scene scene) {
+        return SnapshotTurn.mayBeUpgrading(scene.observation());
+    }
+
+    @Test
+    void findsWhatIsWrongWithTheSnapshots() {
+        lastDrill = NOW.minus(Duration.ofDays(15));
+        assertFails(scene(), "restore drill: etcd-aws snapshot verify");
+        lastDrill = NOW;
+        failedDrill = Optional.of("etcd does not start");
+        assertFails(scene(), "restore drill: correct this, then run");
+        failedDrill = Optional.empty();
+        newest = Optional.empty();
+        assertFails(scene(), "snapshots: etcd-aws snapshot save");
+        problem = Optional.of("denied");
+        assertFails(
+                scene(),
+                "snapshots: let this machine use",
+                "changes: let this machine use",
+                "restore drill: let this machine use");
+    }
+}

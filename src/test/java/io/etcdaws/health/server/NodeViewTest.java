@@ -1,0 +1,199 @@
+package io.etcdaws.health.server;
+
+import static io.etcdaws.health.server.SampleRounds.ONE_ZONE;
+import static io.etcdaws.health.server.SampleRounds.audit;
+import static io.etcdaws.health.server.SampleRounds.converged;
+import static io.etcdaws.health.server.SampleRounds.failed;
+import static io.etcdaws.health.server.SampleRounds.healthy;
+import static io.etcdaws.health.server.SampleRounds.inLifecycle;
+import static io.etcdaws.health.server.SampleRounds.refused;
+import static io.etcdaws.health.server.SampleRounds.serving;
+import static io.etcdaws.health.server.SampleRounds.withNotice;
+import static io.etcdaws.health.server.SampleRounds.withPeers;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.HandClock;
+import io.etcdaws.Samples;
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.health.page.Card;
+import io.etcdaws.health.page.Card.Move;
+import io.etcdaws.health.page.Event;
+import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.Problem;
+import io.etcdaws.health.page.Severity;
+import io.etcdaws.health.page.View;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.membership.change.ChangeOutcome.Changed;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.platform.jobs.OpenConditions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class NodeViewTest {
+    private final HandClock clock = new HandClock();
+    private final OpenConditions conditions = new OpenConditions();
+    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, conditions);
+
+    @Test
+    void saysHowTheClusterIsAndSinceWhen() {
+        assertEquals("Not known yet", view().headline().text());
+        ended(converged(healthy()));
+        clock.forward(Duration.ofMinutes(1));
+        ended(converged(healthy()));
+        assertEquals(
+                "Degraded: 2 of 3 voters healthy, none can fail",
+                view().headline().text());
+        assertEquals(Samples.T0.toEpochMilli(), view().since());
+    }
+
+    @Test
+    void isNotGreenBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
+        List<CompletableFuture<List<Check>>> runs = new ArrayList<>();
+        status.checkWith((seen, recording) -> {
+            runs.add(new CompletableFuture<>());
+            return runs.get(runs.size() - 1);
+        });
+        ended(converged(withPeers(serving(1), serving(2), serving(3))));
+        assertEquals(0, runs.size(), "no page is open");
+        assertEquals(new Headline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
+        assertTrue(status.viewJson(0).contains("\"problems\":[]"));
+
+        runs.get(0).complete(List.of(new Check("group", "no hook", Optional.of("add it"))));
+        assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
+        assertEquals(List.of(new Problem("no hook", "add it")), view().problems());
+        assertEquals(1, runs.size());
+    }
+
+    @Test
+    void saysWhatIsWrongAndHowToFixIt() {
+        ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
+        assertTrue(view().problems().get(1).fix().contains("--instance-id i-0000000c"), view()::toString);
+        status.problem(Optional.of("etcd.client-port is 0"));
+        status.ended(failed(2));
+
+        // After a failed round, it is unknown whether that node is still down.
+        List<Problem> problems = view().problems();
+        assertEquals(new Problem("one zone", "use two"), problems.get(0));
+        assertTrue(problems.get(1).text().endsWith("AWS did not answer"), problems::toString);
+        assertTrue(problems.get(2).text().endsWith("etcd.client-port is 0"), problems::toString);
+        assertTrue(problems.get(3).text().endsWith("EC2 stops it at noon"), problems::toString);
+    }
+
+    @Test
+    void saysHowToBringBackAClusterThatIsGone() {
+        PeerState absent = new PeerState.NotServing();
+        Observation nobody = withPeers(absent, absent, absent);
+        ended(refused(nobody));
+        assertEquals(new Headline(Severity.BAD, "No working cluster found"), view().headline());
+        assertEquals(
+                new Problem("so it is", "start the others"), view().problems().get(0));
+
+        ended(refused(withPeers()));
+        assertTrue(view().headline().text().startsWith("Unknown: this node reaches no other"), view()::toString);
+    }
+
+    @Test
+    void theTimelineReportsWhenBackupsFailAndWhenTheyWorkAgain() {
+        List<Condition> none = Backups.NOT_CONFIGURED.condition().stream().toList();
+        conditions.set("snapshot", none);
+        conditions.set("snapshot", none);
+        conditions.set("snapshot", List.of());
+        String problem = Backups.NOT_CONFIGURED.condition().orElseThrow().message();
+        assertEquals(
+                List.of(problem, "resolved: " + problem),
+                view().events().stream().map(Event::text).toList());
+    }
+
+    @Test
+    void doesNotTakeANodeThatItCannotAskForADeadOne() {
+        PeerState rejected = new PeerState.Rejected("its client port is closed");
+        ended(converged(withPeers(serving(1), rejected, rejected)));
+        assertEquals(
+                new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
+                view().headline());
+        assertTrue(view().problems().stream().noneMatch(it -> it.fix().contains("aws")), view()::toString);
+    }
+
+    @Test
+    void doesNotSayHowTheClusterIsWhileNoCheckSucceeds() {
+        ended(converged(healthy()));
+        status.ended(failed(2));
+        assertEquals("Unknown: the last round failed", view().headline().text());
+        ended(converged(healthy()));
+        assertEquals(Samples.T0.toEpochMilli(), view().since());
+    }
+
+    @Test
+    void showsEachInstanceAndEachMemberWithoutOne() {
+        ended(converged(inLifecycle("Terminating:Wait")));
+        status.certificates(address -> Optional.of(Instant.parse("2027-01-31T12:00:00Z")));
+        List<Card> cards = view().cards();
+        assertEquals(
+                List.of(
+                        "leader, healthy, GOOD, LEAVING",
+                        "voter, healthy, GOOD, NONE",
+                        "voter, does not answer, BAD, NONE",
+                        "learner, etcd is not running, BUSY, LEAVING"),
+                cards.stream()
+                        .map(card -> card.role() + ", " + card.health() + ", " + card.severity() + ", " + card.move())
+                        .toList());
+        assertEquals("i-0000000a", cards.get(0).name());
+        assertEquals("not started", cards.get(3).facts().get("Progress"));
+        assertEquals(
+                "{Address=10.0.0.1, etcd=3.5.16, Certificate=until 2027-01-31}",
+                "" + cards.get(0).facts());
+        assertEquals(Move.ARRIVING, Move.of("Pending:Wait"));
+        assertEquals(Severity.BUSY, view().headline().severity());
+    }
+
+    @Test
+    void theTimelineReportsEachChangeOnceWithItsRuleAndEvidence() {
+        ended(converged(healthy()));
+        ended(converged(healthy()));
+        long known = view().events().size();
+        assertEquals(2, known, "the headline and the decision");
+
+        status.onChangeTried(audit(new Changed(List.of(), "it is removed")));
+        ended(refused(inLifecycle("Terminating:Wait"), ONE_ZONE));
+        ended(refused(healthy()));
+
+        List<Event> events = status.view(known).events();
+        assertEquals(
+                List.of(
+                        "remove i-0000000c: it is removed",
+                        "i-0000000a is Terminating:Wait",
+                        refused(healthy()).result(),
+                        "one zone",
+                        "i-0000000a is InService",
+                        "resolved: one zone"),
+                events.stream().map(Event::text).toList());
+        assertEquals(
+                new Problem("so it is", "start the others"), view().problems().get(0));
+        assertEquals("wait-for-quorum", events.get(2).rule());
+        assertEquals(
+                List.of("so it is", "seen by <script>alert(1)</script>"),
+                events.get(2).evidence());
+        assertEquals(List.of("To fix: use two"), events.get(3).evidence());
+        assertTrue(events.stream().noneMatch(event -> event.evidence().isEmpty()), "each event has evidence");
+    }
+
+    private View view() {
+        return status.view(0);
+    }
+
+    private void ended(Round round) {
+        status.ended(round);
+        conditions.set("rounds", round.conditions());
+    }
+}

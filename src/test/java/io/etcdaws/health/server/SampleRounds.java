@@ -1,0 +1,133 @@
+package io.etcdaws.health.server;
+
+import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.SELF;
+import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.address;
+import static java.util.Optional.empty;
+
+import io.etcdaws.Samples;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Sample rounds for tests. In {@link #healthy}, the third of three members is silent, and a learner at 10.0.0.4 has not
+ * started. This node is the first member and the leader.
+ */
+public final class SampleRounds {
+    static final List<Member> MEMBERS = List.of(
+            Samples.A,
+            Samples.B,
+            Samples.C,
+            new Member(new MemberId(4), "", List.of(PeerUrl.parse("http://10.0.0.4:2380")), List.of(), true));
+
+    static final Condition ONE_ZONE = new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two");
+
+    private static final List<PeerState> PEERS = List.of(
+            serving(1), serving(2), new PeerState.Silent("<b>no</b> answer & \"none\""), new PeerState.NotServing());
+
+    private SampleRounds() {}
+
+    /** The audit record of an attempt to remove member 3. */
+    public static Audit audit(ChangeOutcome outcome) {
+        ClusterView view = new ClusterView(CLUSTER, MEMBERS, empty(), Map.of(), Set.of());
+        Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));
+        return new Audit(T0, SELF, new ChangeMembership(new Remove(Samples.C), view, reason), outcome);
+    }
+
+    static Serving serving(int self) {
+        return serving(self, CLUSTER, true, false);
+    }
+
+    static Serving serving(int self, ClusterId cluster, boolean healthy, boolean learner) {
+        return Samples.serving(cluster, new MemberId(self), MEMBERS, Optional.of(new MemberId(1)), healthy, learner);
+    }
+
+    static Observation healthy() {
+        return inLifecycle("InService");
+    }
+
+    static Observation inLifecycle(String lifecycle) {
+        return observation(lifecycle, empty(), PEERS);
+    }
+
+    static Observation withNotice(Notice.Kind kind, String detail) {
+        return observation("InService", Optional.of(new Notice(kind, detail)), PEERS);
+    }
+
+    /** The peers are at 10.0.0.1, 10.0.0.2 and so on. */
+    static Observation withPeers(PeerState... peers) {
+        return observation("InService", empty(), List.of(peers));
+    }
+
+    private static Observation observation(String lifecycle, Optional<Notice> notice, List<PeerState> states) {
+        Map<Address, PeerState> peers = new HashMap<>();
+        states.forEach(state -> peers.put(address(peers.size() + 1), state));
+        Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
+        List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
+        Group group = new Group("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
+        return Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers)
+                .with(Samples.firstRound(notice));
+    }
+
+    static Reason reason(Rule rule) {
+        return new Reason(rule, "so it is", List.of("seen by <script>alert(1)</script>"));
+    }
+
+    static Round converged(Observation seen, Condition... conditions) {
+        InitialCluster content = new InitialCluster(InitialCluster.State.EXISTING, "i-0000000a", List.of(), "", false);
+        return round(seen, new Decision.Converged(content, reason(Rule.NO_CHANGE_NEEDED)), conditions);
+    }
+
+    static Round refused(Observation seen, Condition... conditions) {
+        return round(seen, new Decision.Refuse("start the others", reason(Rule.WAIT_FOR_QUORUM)), conditions);
+    }
+
+    /** A round that failed because AWS did not answer. */
+    static Round failed(long number) {
+        return round(number, empty(), empty());
+    }
+
+    static Round round(Observation seen, Decision decided, Condition... conditions) {
+        return round(1, Optional.of(seen), Optional.of(decided), conditions);
+    }
+
+    /** A round of two seconds, followed by a pause of 30 s. A refusal counts as a failed round. */
+    private static Round round(long number, Optional<Observation> seen, Optional<Decision> made, Condition... found) {
+        boolean converged = made.filter(Decision.Converged.class::isInstance).isPresent();
+        boolean failed = made.map(Decision.Refuse.class::isInstance).orElse(true);
+        String result = made.map(Decision::summary).orElse("AWS did not answer");
+        Duration took = Duration.ofSeconds(2);
+        Duration pause = Duration.ofSeconds(30);
+        return new Round(number, T0, took, seen, made, List.of(found), result, failed, true, converged, pause);
+    }
+}

@@ -1,0 +1,79 @@
+package io.etcdaws.it.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.it.Certificates;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.RestoringTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Follows what a restore advises when other nodes reject it, hang or are lost, until the cluster serves the data. */
+class RestoreAdviceIT extends RestoringTest {
+    private static Result restore(LabNode node, String arguments) {
+        node.with("ETCD_AWS_LOG_LEVEL", "info").with("ETCD_AWS_LOG_FORMAT", "text");
+        return node.run(("snapshot restore --yes " + arguments).split(" ", -1));
+    }
+
+    private static void awaitValue(String value, LabNode node) {
+        Awaitility.await("k on " + node.id())
+                .untilAsserted(() -> assertEquals(
+                        "k\n" + value + "\n", node.etcdctl("get", "k").stdout()));
+    }
+
+    @Test
+    void withTlsAMissingCertificateIsNamedAndNodesThatHangAreTerminated() {
+        LabGroup group = groupOf(3);
+        LiveGroup live = withASnapshot(group, Certificates.create(directory, group)::protect);
+        LabNode survivor = live.running().get(0);
+        List<LabNode> others = live.running().subList(1, 3);
+        String options = survivor.variable("ETCD_CURLOPTS");
+        survivor.with("ETCD_CURLOPTS", options.replaceFirst(" --cert.*", ""));
+        assertEnds(7, "etcd.tls.*", restore(survivor, "latest"));
+        survivor.with("ETCD_CURLOPTS", options);
+
+        others.forEach(node -> node.machine().signal("STOP"));
+        assertEnds(7, "If they hang, terminate them", restore(survivor, "latest"));
+        others.forEach(live::terminate);
+        LabNode fresh = live.join();
+        restore(fresh, "latest").succeeded();
+
+        awaitValue("new", fresh);
+    }
+
+    @Test
+    void anotherNodeRestoresAfterTheRestoringOneIsLost() throws IOException {
+        LiveGroup live = withASnapshot(groupOf(2), node -> {});
+        LabNode lost = live.running().get(0);
+        LabNode other = live.running().get(1);
+        awaitValue("new", other);
+        other.machine().etcd().disable();
+        other.machine().etcd().signal("TERM");
+        other.machine().periodic().disable();
+        other.machine().periodic().kill();
+        Awaitility.await("the advice")
+                .untilAsserted(() -> assertEnds(7, "add --accept-data-loss", restore(lost, "latest --dry-run")));
+        assertEnds(6, "can still start the old cluster", restore(lost, "latest --accept-data-loss --timeout 20s"));
+        lost.machine().powerOff();
+
+        assertEnds(7, "If that instance is lost, terminate it first", restore(other, "latest"));
+        live.terminate(lost);
+        live.group().cloud().setDesired(1);
+        assertEnds(6, "systemctl start etcd", restore(other, "latest --timeout 20s"));
+        other.machine().etcd().enable();
+        awaitValue("new", other);
+
+        FileTime earlier = FileTime.from(Instant.now().minus(Duration.ofMinutes(11)));
+        Files.setLastModifiedTime(other.dataDirectory().resolve("restoring/data"), earlier);
+        assertEnds(7, "nothing needs to be restored", restore(other, "latest"));
+    }
+}

@@ -1,0 +1,5 @@
+/** Tests the backup with the packed jar. */
+@NullMarked
+package io.etcdaws.it.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package io.etcdaws.it.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.model.Pause;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** What {@code status} says about a cluster of real etcd. */
+class StatusIT extends WholeProgramTest {
+    private static final String HEALTHY = "Healthy: 3 of 3 voters, one can fail";
+    private static final String NEEDS_ATTENTION = "Serving, but needs attention: 3 of 3 voters, one can fail";
+    private static final String LOCATION = "ETCD_AWS_SNAPSHOT_LOCATION";
+
+    @Test
+    void agreesWithDoctorAndThePageAndWorksFromOutsideWithAHangingPeerAndWithoutQuorum() throws IOException {
+        LabGroup group = groupOf(3).serving();
+        String backup = "file://" + directory.resolve("backup");
+        LabNode node = group.node(0).knowingItsData().with(LOCATION, backup).with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+        node.with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378").with("ETCD_AWS_RECONCILE_INTERVAL", "2s");
+        node.run("snapshot", "save").succeeded();
+        node.run("snapshot", "verify").succeeded();
+        node.machine().periodic().enable();
+        awaitPage(node, "has no lifecycle hook");
+        awaitPage(node, NEEDS_ATTENTION);
+        assertShows(10, node.run("status"), NEEDS_ATTENTION, "has no lifecycle hook");
+
+        group.cloud().setHooks(true);
+        awaitPage(node, HEALTHY);
+        assertShows(
+                0,
+                node.run("status"),
+                HEALTHY,
+                node.id() + "  us-east-1a  InService",
+                "leader",
+                "Backup: restorable up to 2",
+                "last drill: 2");
+        assertShows(0, node.run("doctor"), HEALTHY);
+        node.machine().periodic().disable();
+        node.machine().periodic().kill();
+
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String neverAnswers = "http://127.0.0.1:" + silent.getLocalPort();
+            LabNode laptop = group.outsider("laptop")
+                    .with("AWS_EC2_METADATA_SERVICE_ENDPOINT", neverAnswers)
+                    .with("AWS_REGION", "us-east-1")
+                    .with("AWS_ACCESS_KEY_ID", "test")
+                    .with("AWS_SECRET_ACCESS_KEY", "test")
+                    .with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+            assertShows(
+                    10, laptop.run("status", "--group", group.name()), "Serving, with a warning", "Backup: unknown");
+            assertShows(
+                    0,
+                    laptop.with(LOCATION, backup).run("status", "--group", group.name(), "--output", "json"),
+                    HEALTHY,
+                    "\"ok\": true",
+                    "\"quotaPercent\": 0",
+                    "\"lagEntries\": 0",
+                    "\"restorableUntil\"");
+
+            node.with(LOCATION, "s3://silent/etcd").with("ETCD_AWS_SNAPSHOT_ENDPOINT", neverAnswers);
+            assertShows(
+                    10,
+                    node.start("doctor").await(Duration.ofMinutes(1)),
+                    NEEDS_ATTENTION,
+                    "FAIL  changes: cannot check the backup: s3://silent/etcd did not answer within 10");
+            node.with(LOCATION, backup);
+        }
+
+        group.node(2).machine().etcd().signal("STOP");
+        LabGroup.awaitHealthy(List.of(node, group.node(1)));
+        Result hanging = node.run("status");
+        assertShows(10, hanging, "Degraded: 2 of 3 voters healthy, none can fail");
+        assertTrue(hanging.stdout().matches("(?s).*within (3\\d{3}|4000) ms.*"), hanging::toString);
+
+        group.node(2).killEtcd();
+        group.node(1).killEtcd();
+        Instant now = Instant.now();
+        group.cloud().tag(Pause.TAG, new Pause(now, now.plusSeconds(3600), "alice", "new disks", List.of()).tag());
+        assertShows(
+                10,
+                node.run("status"),
+                "No quorum",
+                "To fix: bring back",
+                "Backup: restorable up to 2",
+                "alice has paused",
+                "etcd-aws resume");
+    }
+
+    @Test
+    void aClusterWhoseFirstSnapshotNobodyHasDrilledBecomesHealthyByItself() {
+        LabGroup group = groupOf(3).serving();
+        group.cloud().setHooks(true);
+        for (LabNode node : group.nodes()) {
+            node.knowingItsData()
+                    .with(LOCATION, "file://" + directory.resolve("backup"))
+                    .with("ETCD_AWS_SNAPSHOT_INTERVAL", "1d");
+            node.with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378")
+                    .with("ETCD_AWS_RECONCILE_INTERVAL", "2s");
+        }
+        group.node(0).run("snapshot", "save").succeeded();
+        assertShows(10, group.node(0).run("status"), "no snapshot was ever restored in a drill");
+
+        group.nodes().forEach(node -> node.machine().periodic().enable());
+        awaitPage(group.node(0), HEALTHY);
+    }
+
+    private static void awaitPage(LabNode node, String text) {
+        Awaitility.await(text)
+                .pollInterval(Duration.ofMillis(500))
+                .until(
+                        () -> EtcdGateway.management(node, "/view.json?after=999999")
+                                .map(it -> it.body())
+                                .orElse(""),
+                        page -> page.contains(text));
+    }
+
+    private static void assertShows(int exitCode, Result result, String... texts) {
+        assertEquals(exitCode, result.exitCode(), result::toString);
+        for (String text : texts) {
+            assertTrue(result.stdout().contains(text), () -> "'" + text + "' is missing: " + result);
+        }
+    }
+}

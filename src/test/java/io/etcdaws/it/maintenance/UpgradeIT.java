@@ -1,0 +1,82 @@
+package io.etcdaws.it.maintenance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.it.WholeProgramTest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A cluster that a released jar has formed is upgraded to the present jar, node by node and under writes. */
+class UpgradeIT extends WholeProgramTest {
+    @Test
+    void aClusterOfEee2aa00WhoseEtcdHasItsOwnTokenIsUpgraded() {
+        upgrade("eee2aa00", groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod"));
+    }
+
+    @Test
+    void aClusterOfFb450a68WithAUniqueTokenIsUpgraded() {
+        upgrade("fb450a68", groupOf(3));
+    }
+
+    @Test
+    void aClusterOfE5468a21IsUpgraded() {
+        upgrade("e5468a21", groupOf(3));
+    }
+
+    private void upgrade(String commit, LabGroup group) {
+        group.nodes().forEach(node -> node.withRelease(commit));
+        LiveGroup live = live(group).formed();
+        String cluster = LabGroup.clusterId(group.node(0));
+        Map<String, String> tags = Map.of("etcd-aws:cluster-id", cluster);
+        Awaitility.await("the tag").until(() -> group.cloud().tags().equals(tags));
+        Set<Entry> members = Set.copyOf(live.recorder().members());
+
+        for (LabNode node : live.running()) {
+            awaitWrites(live);
+            List<String> token = tokenLines(node);
+            node.machine().powerOff();
+            node.upgrade();
+            node.machine().boot();
+            LabGroup.awaitHealthy(List.of(node));
+            awaitNoChangeNeeded(node);
+
+            assertEquals(token, tokenLines(node));
+            assertEquals(members, Set.copyOf(live.recorder().members()));
+            assertEquals(cluster, LabGroup.clusterId(node));
+        }
+
+        live.replace(live.follower());
+        live.awaitConverged();
+        awaitWrites(live);
+        live.verify();
+        assertEquals(tags, group.cloud().tags());
+        assertTrue(live.running().stream().map(LabGroup::clusterId).allMatch(cluster::equals));
+    }
+
+    private static List<String> tokenLines(LabNode node) {
+        return node.peers().lines().filter(line -> line.contains("TOKEN")).toList();
+    }
+
+    private static void awaitWrites(LiveGroup live) {
+        int before = live.writer().acknowledged();
+        Awaitility.await("acknowledged writes").until(() -> live.writer().acknowledged() >= before + 5);
+    }
+
+    /** Periodic mode has then read the tag, the note and the peers file, and has written its own. */
+    private static void awaitNoChangeNeeded(LabNode node) {
+        Awaitility.await("a round without changes on " + node.id())
+                .until(() -> EtcdGateway.lastRound(node)
+                        .filter(round -> round.toString().contains("\"no-change-needed\""))
+                        .isPresent());
+    }
+}

@@ -1,0 +1,165 @@
+package io.etcdaws.it.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.Spoiling;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.sandbox.aws.Outage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operator works on a real cluster by hand. */
+class HandWorkIT extends WholeProgramTest {
+
+    private static void awaitSaid(LabNode node, String text) {
+        Awaitility.await(text).until(() -> ProgramLogs.messages(node).anyMatch(line -> line.contains(text)));
+    }
+
+    private static void assertHas(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    private void restoreByHand(LabNode node) throws IOException {
+        Path snapshot = directory.resolve("snapshot.db");
+        node.etcdctl("snapshot", "save", snapshot.toString()).succeeded();
+        node.machine().powerOff();
+        Files.move(node.dataDirectory(), directory.resolve("broken"));
+        Processes.run(Etcd.CURRENT.binary("etcdutl") + " snapshot restore " + snapshot + " --data-dir "
+                + node.dataDirectory());
+    }
+
+    @Test
+    void theAdviceMakesDataThatWasRestoredByHandTheGroups() throws IOException {
+        LiveGroup live = live(groupOf(3)).formed();
+        live.withoutInvariants();
+        LabNode leader = live.leader();
+        LabNode node = live.follower();
+        node.etcdctl("put", "key", "old").succeeded();
+        restoreByHand(node);
+        leader.etcdctl("put", "key", "new").succeeded();
+        node.machine().boot();
+        awaitSaid(node, "copy member/snap/db to a FILE");
+
+        Path copy = Files.copy(Spoiling.database(node), directory.resolve("copy.db"));
+        node.run("snapshot", "restore", copy.toString(), "--replace", "--yes").succeeded();
+
+        LabGroup.awaitMembers(live.running());
+        assertEquals("key\nold\n", leader.etcdctl("get", "key").succeeded());
+    }
+
+    @Test
+    void dataThatWasRestoredByHandStartsOnlyIfTheGroupsClusterIsDown() throws IOException {
+        LabGroup group = groupOf(3).serving();
+        LabNode node = group.node(2).knowingItsData();
+        restoreByHand(node);
+        // As if etcd had started only once.
+        Files.writeString(node.dataDirectory().resolve("etcd-aws-instance"), node.id());
+
+        assertEnds(7, "move etcd's member directory away", node.run("--once"));
+        group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
+        assertEnds(7, "etcd-aws snapshot restore FILE --replace", node.run("--once"));
+
+        group.node(0).killEtcd();
+        node.onceSucceeds();
+        assertEquals(0, node.dataSetAside());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEtcdThatIgnoresThePeersFileIsStoppedAndTheCauseIsNamed(boolean groupServes) throws IOException {
+        LabGroup group = groupOf(groupServes ? 1 : 2);
+        if (groupServes) {
+            group.cloud()
+                    .tag(
+                            "etcd-aws:cluster-id",
+                            LabGroup.clusterId(group.serving().node(0)));
+            group.launch();
+        }
+        LabNode node = group.node(1);
+        LiveGroup live = live(group);
+        live.withoutInvariants();
+        Path file = Files.writeString(
+                directory.resolve("etcd.yaml"),
+                "data-dir: %s\nlisten-client-urls: http://%s:2379\nadvertise-client-urls: http://%2$s:2379\nlisten-peer-urls: %s\n"
+                        .formatted(Files.createDirectories(node.dataDirectory()), node.address(), node.peerUrl()));
+        assertEnds(
+                0,
+                "gives it " + file,
+                node.with("ETCD_CONFIG_FILE", file.toString()).run("--once"));
+
+        live.switchOn(node.without("ETCD_CONFIG_FILE").withEtcdFlag("--config-file=" + file));
+        awaitSaid(node, "stopped the etcd on this node");
+        node.machine().powerOff();
+
+        assertEnds(7, "gives it " + file, node.run("--once"));
+        assertHas("gives it " + file, node.run("doctor").stdout());
+        assertTrue(Files.exists(Spoiling.database(node)));
+    }
+
+    @Test
+    void aPauseKeepsADeadMemberAcrossARestartUntilItIsResumed() {
+        LiveGroup live = live(groupOf(3)).formed();
+        LabNode node = live.leader();
+        LabNode lost = live.follower();
+        assertHas(
+                "all running nodes have confirmed",
+                lost.run("pause", "--for", "2h", "--reason", "moving the disks", "--timeout", "2m")
+                        .succeeded());
+        awaitSaid(node, "\"kind\":\"pause\"");
+
+        node.machine().periodic().kill();
+        live.terminate(lost);
+        awaitSaid(node, "the end of the pause, to remove " + lost.id());
+        for (String shown : List.of(
+                node.run("plan").stdout(),
+                node.run("doctor").stdout(),
+                EtcdGateway.management(node, "/status").orElseThrow().body(),
+                EtcdGateway.management(node, "/metrics").orElseThrow().body())) {
+            assertHas("moving the disks", shown);
+            assertHas("@" + lost.id(), shown);
+        }
+        assertEnds(7, "has paused the group", node.run("restart-etcd", "--unless-paused"));
+        assertEquals(3, LabGroup.members(node).size());
+
+        assertHas("ended the pause", node.run("resume").succeeded());
+        awaitSaid(node, "has ended the pause");
+        live.awaitLeft(lost);
+        live.verify();
+    }
+
+    @Test
+    void aPauseNamesANodeWithAnEarlierReleaseAndNeedsNoQuorum() {
+        LabGroup group = groupOf(2).serving();
+        live(group).withoutInvariants();
+        LabNode node = group.node(0);
+        LabNode old = group.node(1).withRelease("e5468a21");
+        old.killEtcd();
+        group.nodes().forEach(it -> it.machine().periodic().enable());
+        Awaitility.await("rounds")
+                .until(() -> group.nodes().stream()
+                        .allMatch(it -> EtcdGateway.lastRound(it).isPresent()));
+
+        assertEnds(
+                6,
+                "have not confirmed it: " + old.id() + ". They run an earlier release",
+                node.run("pause", "--for", "40s", "--timeout", "25s"));
+        old.onceSucceeds();
+        group.aws().failApis(action -> action.equals("CreateOrUpdateTags") ? Outage.SERVER_ERROR : Outage.NONE);
+        assertEnds(5, "needs autoscaling:CreateOrUpdateTags for the tags etcd-aws:pause", node.run("pause"));
+        awaitSaid(node, "the pause is over");
+    }
+}

@@ -1,0 +1,60 @@
+package io.etcdaws.membership.peersfile;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StartLockTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void onlyOneCopyOfTheProgramHasIt() {
+        StartLock one = lock();
+        StartLock other = lock();
+
+        assertTrue(one.tryTake());
+        assertTrue(one.tryTake());
+        assertFalse(other.tryTake());
+        one.release();
+        assertTrue(other.tryTake());
+        other.release();
+    }
+
+    @Test
+    void remembersWhenEtcdWasAllowedToStart() {
+        Instant now = Instant.parse("2026-01-01T12:00:00Z");
+        StartLock lock = lock();
+
+        assertFalse(lock.startedShortlyBefore(now));
+        lock.tryTake();
+        assertFalse(lock.startedShortlyBefore(now));
+        lock.allowStart(now);
+
+        assertTrue(lock.startedShortlyBefore(now.plusSeconds(30)));
+        assertFalse(lock.startedShortlyBefore(now.plusSeconds(90)));
+        lock.release();
+    }
+
+    /** The packaged units can write only to the directory that the link leads to. */
+    @Test
+    void isCreatedBesideTheTargetOfASymlink() throws Exception {
+        Path link = Files.createDirectory(directory.resolve("read-only")).resolve("etcd-peers");
+        Files.createSymbolicLink(link, directory.resolve("etcd-peers"));
+
+        StartLock lock = new StartLock(link);
+
+        assertTrue(lock.tryTake());
+        assertFalse(lock().tryTake());
+        lock.release();
+    }
+
+    private StartLock lock() {
+        return new StartLock(directory.resolve("etcd-peers"));
+    }
+}

@@ -1,0 +1,102 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A machine's disk. */
+final class FakeFiles implements LocalFiles {
+    DataDirectory data = DataDirectory.UNKNOWN;
+    Optional<String> peersFile = Optional.empty();
+    PeersFileSettings settings = Defaults.PEERS_FILE.build();
+    Optional<InstanceId> machine = Optional.empty();
+    boolean etcdEndedEarly;
+    boolean hasShortLog;
+    Optional<Condition> expiring = Optional.empty();
+    Optional<String> unusable = Optional.empty();
+    Examination found = Examination.NONE;
+    int examinations;
+    int trials;
+    boolean unforeseen;
+    boolean lockedByAnother;
+    final List<String> done = new ArrayList<>();
+
+    @Override
+    public Contents read() throws Unusable {
+        if (unusable.isPresent()) {
+            throw new Unusable(unusable.get(), new IOException());
+        }
+        return inspect();
+    }
+
+    @Override
+    public Contents inspect() {
+        if (unforeseen) {
+            throw new IllegalStateException("unforeseen");
+        }
+        boolean fits =
+                peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();
+        return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring, Optional.empty());
+    }
+
+    @Override
+    public boolean hasShortLog() {
+        return hasShortLog;
+    }
+
+    @Override
+    public void tryData() {
+        trials++;
+    }
+
+    @Override
+    public Examination examine() {
+        examinations++;
+        return found;
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) {
+        done.add("rebuild of " + member + " recorded");
+    }
+
+    @Override
+    public boolean tryLock() {
+        return !lockedByAnother;
+    }
+
+    @Override
+    public void unlock() {}
+
+    @Override
+    public void claim(InstanceId instance) {
+        done.add("claimed for " + instance);
+    }
+
+    @Override
+    public void allowStart() {
+        done.add("start allowed");
+    }
+
+    @Override
+    public boolean endEtcd() {
+        done.add("etcd ended");
+        return true;
+    }
+
+    @Override
+    public String setAside() {
+        done.add("set aside");
+        data = DataDirectory.EMPTY;
+        return "/var/lib/etcd/member.old";
+    }
+}

@@ -1,0 +1,54 @@
+package io.etcdaws.membership.round;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.Calls;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.platform.aws.GroupActions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Records calls to the auto scaling group, which the test then answers. */
+final class FakeGroupActions implements GroupActions {
+    private final Calls<String, String> calls = new Calls<>();
+
+    /**
+     * Asserts the next call and returns its pending answer. Examples: {@code record cafe}, {@code complete LAUNCHING},
+     * {@code hold ...}.
+     */
+    CompletableFuture<String> asked(String what) {
+        Calls.Call<String, String> next = calls.next();
+        assertEquals(what, next.question());
+        return next.answer();
+    }
+
+    void expectNone() {
+        calls.expectNone();
+    }
+
+    @Override
+    public CompletionStage<String> record(Node node, String group, String tag) {
+        return calls.ask("record " + tag);
+    }
+
+    @Override
+    public CompletionStage<String> complete(Node node, String group, Transition transition) {
+        return calls.ask("complete " + transition);
+    }
+
+    @Override
+    public CompletionStage<String> hold(Node node, String group, Transition transition) {
+        return calls.ask("hold " + transition);
+    }
+
+    @Override
+    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+        return calls.ask("has terminate hook").thenApply(Boolean::parseBoolean);
+    }
+
+    @Override
+    public CompletionStage<String> setTag(Node node, String group, String key, String value) {
+        return calls.ask("set " + key + "=" + value);
+    }
+}

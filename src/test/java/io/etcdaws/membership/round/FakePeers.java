@@ -1,0 +1,63 @@
+package io.etcdaws.membership.round;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.etcd.EtcdClient;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Peers that support only probes. The test decides when they answer. Not thread-safe. */
+final class FakePeers {
+    private final Map<Address, CompletableFuture<PeerState>> answers = new HashMap<>();
+
+    /** Whether probes fail, against their contract: the first throws, and later ones fail asynchronously. */
+    boolean breaks;
+
+    /** The probed peers, in order. */
+    final List<String> asked = new ArrayList<>();
+
+    EtcdClient client() {
+        return (EtcdClient) Proxy.newProxyInstance(
+                EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, call, arguments) -> {
+                    if (call.getName().equals("recheck")) {
+                        return recheck((Endpoint) arguments[0], (PeerState) arguments[1]);
+                    }
+                    assertEquals("probe", call.getName(), "an observer only sends probes");
+                    return probe((Endpoint) arguments[0]);
+                });
+    }
+
+    /** Sets the peer's answer to any pending probe and to all later ones. */
+    void answer(int number, PeerState state) {
+        answerOf(Samples.address(number)).obtrudeValue(state);
+    }
+
+    /** The worst case: the status of a peer that still serves hides every change. */
+    private CompletionStage<PeerState> recheck(Endpoint peer, PeerState before) {
+        return answerOf(peer.address()).thenApply(state -> state instanceof PeerState.Serving ? before : state);
+    }
+
+    private CompletionStage<PeerState> probe(Endpoint peer) {
+        asked.add(peer.toString());
+        if (breaks && asked.size() == 1) {
+            throw new IllegalStateException("unforeseen");
+        }
+        if (breaks) {
+            return CompletableFuture.failedFuture(new IllegalStateException("unforeseen"));
+        }
+        return answerOf(peer.address());
+    }
+
+    private CompletableFuture<PeerState> answerOf(Address peer) {
+        return answers.computeIfAbsent(peer, unanswered -> new CompletableFuture<>());
+    }
+}

@@ -1,0 +1,54 @@
+package io.etcdaws.membership.round;
+
+import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.B;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.peersfile.ChangeCommandRunner;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.etcd.InitialCluster.State;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a request to finish waits for the action that is under way. */
+class FinishTest extends PeriodicFixture {
+    @Test
+    void finishesAtOnceWhileNothingIsUnderWay() {
+        ActorRef<Reconciler.Command> reconciler = converged();
+        reconciler.tell(new Reconciler.Finish());
+        assertEnded(ExitCode.DONE, "stopped");
+    }
+
+    @Test
+    void finishesAfterTheOperatorsCommandThatNobodyWouldRunAgain() {
+        withChangeCommand = true;
+        ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_TAGGED);
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+        ChangeCommandRunner.Execute run = changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
+        reconciler.tell(new Reconciler.Finish());
+        assertEquals(List.of(), outcomes);
+        pass(INTERVAL);
+        aws.expectNoMessage(Duration.ZERO);
+        run.replyTo().tell(new ChangeCommand.Result(true, "succeeded"));
+        assertEnded(ExitCode.DONE, "stopped");
+    }
+
+    @Test
+    void finishesAfterTheChangeThatIsUnderWay() {
+        ActorRef<Reconciler.Command> reconciler = converged();
+        etcd.answer(3, new NotServing());
+        scannedLater(THIRD_TERMINATED);
+        var apply = expectCheckAndChange();
+        reconciler.tell(new Reconciler.Finish());
+        assertEquals(List.of(), outcomes);
+        apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
+        assertEnded(ExitCode.DONE, "stopped");
+        assertEquals(1, audits.size());
+    }
+}

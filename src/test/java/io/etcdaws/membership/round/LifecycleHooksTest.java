@@ -1,0 +1,165 @@
+package io.etcdaws.membership.round;
+
+import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.instance;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Calls;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsFailures;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests how periodic mode extends and completes lifecycle hooks. */
+class LifecycleHooksTest extends PeriodicFixture {
+    @Test
+    void holdsAHookInTimeHoweverLongTheIntervalIs() {
+        converged();
+        etcd.answer(2, new NotServing());
+        etcd.answer(3, new NotServing());
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+        scanned(withSelf("Terminating:Wait"));
+        expectHeartbeat();
+        for (int heartbeat = 0; heartbeat < 12; heartbeat++) {
+            pass(Duration.ofSeconds(10));
+            scanned(withSelf("Terminating:Wait"));
+            expectHeartbeat();
+        }
+        for (int failure = 0; failure < 6; failure++) {
+            pass(Duration.ofSeconds(10));
+            scanFails(Kind.UNREACHABLE);
+        }
+    }
+
+    @Test
+    void holdsTheHookWhileEtcdRefusesToLetItsMemberGo() {
+        converged();
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+        scanned(withSelf("Terminating:Wait"));
+        expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
+        // The next round never ends.
+        for (int beat = 0; beat < 2; beat++) {
+            pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+            expectHeartbeat();
+        }
+    }
+
+    private void expectHeartbeat() {
+        groupActions.asked("hold TERMINATING").complete("held");
+    }
+
+    @Test
+    void completesALaunchAgainWhenTheInstanceComesBackToIt() {
+        converged();
+        for (int launch = 0; launch < 2; launch++) {
+            scannedLater(withSelf("Pending:Wait"));
+            groupActions.asked("complete LAUNCHING").complete("completed");
+            scannedLater(withSelf("Pending:Wait"));
+            fileIsUnchanged();
+            groupActions.expectNone();
+            scannedLater(withSelf("Standby"));
+            fileIsUnchanged();
+        }
+    }
+
+    @Test
+    void completesALaunchAgainThatStillWaitsAMinuteAfterAwsSaidThatItIsComplete() {
+        converged();
+        scannedLater(withSelf("Pending:Wait"));
+        groupActions.asked("complete LAUNCHING").complete("completed");
+        pass(Duration.ofMinutes(1));
+        scanned(withSelf("Pending:Wait"));
+        assertFalse(groupActions.asked("complete LAUNCHING").isDone());
+    }
+
+    @Test
+    void continuesIfItMayNotCompleteTheLaunchAndTriesAgainLater() {
+        converged();
+        scannedLater(withSelf("Pending:Wait"));
+        groupActions.asked("complete LAUNCHING").completeExceptionally(AwsFailures.of(Kind.DENIED, "not allowed"));
+        assertFalse(last().failed());
+        scannedLater(withSelf("Pending:Wait"));
+        fileIsUnchanged();
+        groupActions.expectNone();
+        pass(Duration.ofMinutes(1));
+        scanned(withSelf("Pending:Wait"));
+        scanned(withSelf("Pending:Wait")); // A status is not enough for an action.
+        assertFalse(groupActions.asked("complete LAUNCHING").isDone());
+    }
+
+    /** The group with this instance in that lifecycle state. */
+    private static Group withSelf(String lifecycle) {
+        Instance self = instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
+        // An instance that leaves is not replaced: the group has shrunk.
+        int desired = lifecycle.startsWith("Terminating") ? 2 : 3;
+        return tagged(desired, self, instance(2), instance(3));
+    }
+
+    @Test
+    void aGroupThatStaysInUseDoesNotKeepTheLaunchFromBeingCompleted() {
+        Group launching = new Group("etcd", 3, withSelf("Pending:Wait").instances(), Optional.empty());
+        start(Mode.PERIODIC, launching);
+        fileIsUnchanged();
+        for (int attempt = 0; attempt < 4; attempt++) {
+            scannedLater(launching);
+            groupActions.asked("record c1").completeExceptionally(AwsFailures.passing("CreateOrUpdateTags"));
+        }
+        scannedLater(launching);
+        assertFalse(groupActions.asked("complete LAUNCHING").isDone());
+    }
+
+    @Test
+    void leavesWhileItsConnectionsAreDrainedOnlyIfTheGroupHasNoTerminateHook() {
+        converged();
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+        Group draining = tagged(3, withSelf("Terminating").instances().toArray(Instance[]::new));
+        scanned(draining);
+        changer.expectNoMessage(Duration.ZERO);
+
+        groupActions.asked("has terminate hook").complete("false");
+        pass(Duration.ZERO);
+        scanned(draining);
+
+        assertEquals(new Remove(A), expectChange().change());
+    }
+
+    @Test
+    void completesTheHookOfAShutdownOnlyAfterItsLastSnapshotIsSaved() {
+        Calls<Observation, String> saves = new Calls<>();
+        snapshots = Optional.of(saves::ask);
+        converged();
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+        Group shutDown = tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new));
+        scanned(shutDown);
+        expectHeartbeat();
+        saves.next().answer().completeExceptionally(new IOException("the bucket is gone"));
+
+        pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+        scanned(shutDown);
+        expectHeartbeat();
+        assertTrue(last().decision().orElseThrow().fix().contains("the bucket is gone"));
+        saves.next().answer().complete("saved");
+
+        pass(Duration.ZERO);
+        scanned(shutDown);
+        groupActions.asked("complete TERMINATING").complete("completed");
+        saves.expectNone();
+    }
+}

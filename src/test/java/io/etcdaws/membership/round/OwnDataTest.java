@@ -1,0 +1,185 @@
+package io.etcdaws.membership.round;
+
+import static io.etcdaws.Samples.SELF;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.membership.observe.GroupScanner;
+import io.etcdaws.membership.observe.GroupScanner.Depth;
+import io.etcdaws.membership.observe.GroupScanner.Scan;
+import io.etcdaws.membership.observe.MetadataReader;
+import io.etcdaws.membership.peersfile.PeersFileWriter;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsFailures;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node with data of its own decides before it has asked any member. */
+final class OwnDataTest extends ReconcilerFixture {
+    private static final DataDirectory OWN = DataDirectory.of(new MemberId(1), new ClusterId(0xc1));
+
+    @BeforeEach
+    void hasData() {
+        files.data = OWN.writtenOn(SELF.id());
+        files.peersFile = Optional.of(Samples.PEERS_FILE);
+    }
+
+    @Test
+    void startsWithoutAskingAnyMember() {
+        startWithTag("c1");
+        assertDone();
+        assertEquals(0, files.examinations, "a usual start must not read the database");
+    }
+
+    @Test
+    void startsIfAwsRefusesToAnswer() {
+        start();
+        scanFails(Kind.UNREACHABLE);
+        assertDone();
+    }
+
+    @Test
+    void startsAfterThreeSecondsIfNobodyAnswers() {
+        files.machine = Optional.of(SELF.id());
+        spawn(Mode.ONCE);
+        pass(Duration.ofSeconds(3));
+        assertDone();
+    }
+
+    @Test
+    void startsIfTheMetadataTookAllOfTheThreeSeconds() {
+        spawn(Mode.ONCE);
+        clock.forward(Duration.ofSeconds(4));
+        identified();
+        assertDone();
+    }
+
+    @Test
+    void aRoundIgnoresALateAnswerToTheBriefScan() {
+        start(Mode.PERIODIC);
+        Scan brief = aws.expectMessageClass(Scan.class);
+        pass(Duration.ofSeconds(3));
+        pass(INTERVAL);
+        identified();
+        aws.expectMessageClass(Scan.class);
+        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
+        assertEquals(List.of(), etcd.asked);
+    }
+
+    @Test
+    void periodicModeAlsoSettlesIfAwsRefusesToAnswer() {
+        start(Mode.PERIODIC);
+        scanFails(Kind.UNREACHABLE);
+        assertTrue(rounds.get(0).settled());
+    }
+
+    @Test
+    void writesAFileThatFitsIfTheAddressHasChanged() {
+        files.peersFile = Optional.of(Samples.PEERS_FILE.replace("10.0.0.1", "10.0.0.99"));
+        startWithTag("c1");
+        PeersFileWriter.Write write = writer.expectMessageClass(PeersFileWriter.Write.class);
+        assertEquals(
+                "i-0000000a=http://10.0.0.1:2380",
+                write.cluster().entries().get(0).toString());
+        write.replyTo().tell(WRITTEN);
+        assertDone();
+    }
+
+    @Test
+    void refusesACopyOfAnotherNodesData() {
+        files.data = OWN.writtenOn(new InstanceId("i-0000000f"));
+        startWithTag("c1");
+        assertEnded(ExitCode.REFUSED, "copied from instance i-0000000f");
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void asksTheMembersIfNothingOnTheDiskSaysWhoseDataItIs() {
+        files.data = OWN;
+        files.peersFile = Optional.of(Samples.PEERS_FILE.replace("i-0000000a", "i-0000000f"));
+        startWithTag("c1");
+        metadata.expectMessageClass(MetadataReader.Read.class);
+    }
+
+    @Test
+    void asksThePeersIfTheTagSaysThatItsClusterWasReplaced() {
+        startWithTag("c2 replaces c1");
+        identified();
+        scanFails(Kind.UNREACHABLE);
+        assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
+    }
+
+    @Test
+    void asksThePeersAfterAnEarlyExitButStillStartsWithoutAws() {
+        files.etcdEndedEarly = true;
+        startWithTag("c1");
+        identified();
+        scanFails(Kind.UNREACHABLE);
+        assertDone();
+        assertEquals(List.of(1, 1), List.of(files.trials, files.examinations));
+    }
+
+    @Test
+    void aShortLogDoesNotStartWithoutAwsEither() {
+        files.hasShortLog = true;
+        var flaw =
+                OWN.identity().map(own -> new Examination.Flaw(Examination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
+        files.found = new Examination(flaw, Optional.empty(), 0, 0, true, Optional.empty(), false);
+        startWithTag("c1");
+        identified();
+        scanFails(Kind.UNREACHABLE);
+        assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
+    }
+
+    @Test
+    void damagedDataStillStartsIfAwsKeepsFailingToTagTheGroup() {
+        files.etcdEndedEarly = true;
+        files.found = Examination.NONE.orElse(OWN.identity().map(own -> Examination.Flaw.damage(own, "a hole")));
+        etcd.answer(1, new PeerState.NotServing());
+        start();
+        scanned(ALONE);
+        identified();
+        for (int attempt = 0; attempt < 4; attempt++) {
+            scanned(ALONE);
+            groupActions.asked("record c1").completeExceptionally(AwsFailures.passing("tag"));
+            pass(Duration.ofSeconds(2));
+        }
+        scanned(ALONE);
+        assertDone();
+    }
+
+    @Test
+    void waitsWhileAnotherRunOnThisMachineDecides() {
+        files.data = DataDirectory.EMPTY;
+        files.lockedByAnother = true;
+        start();
+        aws.expectNoMessage(Duration.ZERO);
+        files.lockedByAnother = false;
+        pass(PAUSES.get(0));
+        scanned(ALONE);
+    }
+
+    private void startWithTag(String tag) {
+        start();
+        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse(tag))), Depth.BRIEF);
+    }
+
+    private void assertDone() {
+        assertEquals(ExitCode.DONE, outcomes.get(0).exitCode());
+        assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done);
+    }
+}

@@ -1,0 +1,87 @@
+package io.etcdaws.membership.round;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.membership.peersfile.FilesystemPeersFile;
+import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.peersfile.WitnessFile;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.Witnesses;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.InitialCluster.Entry;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.etcd.options.PeersFileContent;
+import io.etcdaws.platform.etcd.options.PeersFileFormat;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Recognizes the peers files that released commits wrote, and writes the same bytes for the same cluster. */
+class ReleasedPeersFilesTest {
+    private static final String UNIQUE = "etcd-cluster-1c7bd691190e8f2b";
+
+    @ParameterizedTest
+    @EnumSource
+    void opensTheExtendedFilesInEveryFormat(PeersFileFormat format) {
+        PeersFileSettings settings = Defaults.PEERS_FILE
+                .with("format", format)
+                .with("extended", true)
+                .build();
+
+        assertOpens("eee2aa00/stored/peers/extended." + format, "127.131.1.", "etcd-cluster", settings);
+        assertOpens("fb450a68/stored/peers/extended." + format, "127.131.2.", UNIQUE, settings);
+        assertOpens("e5468a21/stored/peers/extended." + format, "127.101.1.", UNIQUE, settings);
+    }
+
+    @Test
+    void opensThePlainFiles() {
+        assertOpens("eee2aa00/stored/peers/plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
+    }
+
+    @Test
+    void opensTheFilesBesideIt() {
+        Path peersFile = Path.of("src/test/resources/released/e5468a21/stored/peers/etcd-peers");
+        MemberId member = MemberId.parseHex("c8e56121b6836f64");
+        var identity = new DataDirectory.Identity(member, ClusterId.parseHex("6e9eba22d9bfbb40"));
+
+        assertEquals(
+                Optional.of(new Witnesses(identity, Set.of(member, MemberId.parseHex("b2")))),
+                new WitnessFile(peersFile).read());
+        assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
+    }
+
+    private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {
+        Optional<String> text = FilesystemPeersFile.at(Path.of("src/test/resources/released", file))
+                .content();
+        List<Entry> entries = List.of(
+                new Entry("i-00000001", "http://" + network + "1:2380"),
+                new Entry("i-00000002", "http://" + network + "2:2380"));
+        InitialCluster cluster = new InitialCluster(InitialCluster.State.NEW, "i-00000001", entries, token, false);
+        assertEquals(Optional.of(PeersFileContent.of(cluster, settings)), text);
+
+        boolean fits = StoredPeersFile.fits(text.orElseThrow(), settings);
+        var files = new LocalFiles.Contents(
+                DataDirectory.EMPTY, text, fits, Optional.empty(), false, Optional.empty(), Optional.empty());
+        assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));
+        assertEquals(PeersFileState.OUTDATED, files.peersFileOf(node("i-00000001", network + "9")));
+        assertEquals(PeersFileState.MISSING, files.peersFileOf(node("i-00000002", network + "2")));
+    }
+
+    private static Node node(String id, String address) {
+        return new Node(new InstanceId(id), Address.parse(address), "us-east-1", "us-east-1a");
+    }
+}

@@ -1,0 +1,55 @@
+package io.etcdaws.membership.rules.comparison;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.membership.rules.Decider;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.etcd.EtcdVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NewVotesTest {
+
+    private static Scene scene(String b) {
+        return Scene.running("a", "a leader", b, "c learner");
+    }
+
+    /** One hash for each of A, B and the learner. */
+    @ParameterizedTest
+    @CsvSource({
+        "111, false, false",
+        "212, false, true",
+        "112, false, true",
+        "21?, false, true",
+        "???, false, false",
+        "2?2, true, true",
+        "111, true, false"
+    })
+    void aLearnerIsNoWitnessAndOnlyHashesBeginOrEndADispute(String hashes, boolean before, boolean after) {
+        Scene scene = before ? scene("b voter").disputed("c") : scene("b voter");
+        ClusterView view = scene.view();
+        List<Comparison.Reading> readings = IntStream.range(0, 3)
+                .filter(at -> hashes.charAt(at) != '?')
+                .mapToObj(at -> Comparison.Reading.ofHash(
+                        view.members().get(at), new EtcdVersion(3, 6), 9, 0, hashes.charAt(at)))
+                .toList();
+        VoteCheck check =
+                NewVotes.after(new Comparison(view.voters(), readings, Map.of()), view, scene.observation(), Scene.NOW);
+        assertEquals(after, check.disputed().contains(view.members().get(2).id()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"InService, WAIT_FOR_OTHERS", "Terminating:Wait, PROMOTE_LEARNER"})
+    void aDisputedLearnerWaitsUnlessTheQuorumNeedsIt(String lifecycle, Rule rule) {
+        Scene scene = scene("b voter, " + lifecycle).disputed("c");
+        assertEquals(
+                rule,
+                Decider.decide(scene.observation(), scene.policy()).reason().rule());
+    }
+}

@@ -1,0 +1,135 @@
+package io.etcdaws.node.certificates.commands;
+
+import static io.etcdaws.node.certificates.TestNode.AUTHORITY;
+import static io.etcdaws.node.certificates.TestNode.CLIENT;
+import static io.etcdaws.node.certificates.TestNode.released;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.TestNode;
+import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the commands print and return, without etcd and AWS. */
+class CertificateCommandsTest {
+    private final NodeCommands commands;
+    private final TestNode node;
+
+    CertificateCommandsTest(@TempDir Path root) {
+        commands = new NodeCommands(root);
+        node = commands.node;
+    }
+
+    private static List<String> outline(String content) {
+        return content.lines()
+                .filter(line -> line.matches("[a-z]+:|-----BEGIN.*"))
+                .toList();
+    }
+
+    @Test
+    void newSecretsHaveTheSectionsAndBlocksThatFb450a68Reads() throws IOException {
+        node.write(AUTHORITY, commands.run("authority"));
+        assertEquals(outline(released("fb450a68", "authority.pem")), outline(node.read(AUTHORITY)));
+        node.write(CLIENT, commands.run("client kube --authority " + AUTHORITY));
+        assertEquals(outline(released("fb450a68", "client.pem")), outline(node.read(CLIENT)));
+        assertEquals("2\n", commands.run("check --authority " + AUTHORITY));
+        assertEquals("", commands.run("check --client " + CLIENT));
+        commands.assertFails("check --client " + AUTHORITY, "unknown section 'members'");
+    }
+
+    @Test
+    void renewPrintsOnlyTheReplacedFiles() throws IOException {
+        commands.assertFails("renew", "etcd-aws setup has not run on this machine yet");
+        node.restore("fb450a68", "member");
+        assertEquals("", commands.run("renew"));
+        Files.delete(node.path(PkiFile.NODE));
+        assertEquals("[\"write /etc/etcd-aws/pki/node.pem: it is missing\"]", commands.plan("renew"));
+        assertEquals("/etc/etcd-aws/pki/node.pem\n", commands.run("renew"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 22})
+    void thePasswordOfASourceIsNotPrinted(int exitCodeOfCurl) {
+        node.programs = command -> new Programs.Result(exitCodeOfCurl, "", "");
+        commands.assertFails("check --authority https://me:hunter2@keys.invalid/ca", "keys.invalid/ca");
+        assertFalse((commands.lines.results() + commands.lines.errors()).contains("hunter2"));
+    }
+
+    @Test
+    void noDryRunFillsAnEmptyAuthority() throws IOException {
+        node.write(AUTHORITY, "");
+        commands.setUp("--tls-authority", AUTHORITY);
+        for (String command : List.of("renew", "refresh", "client kube")) {
+            assertTrue(commands.plan(command).contains("create an authority in " + AUTHORITY), command);
+        }
+        commands.assertFails("rotate", "this node has no certificate yet");
+        assertTrue(commands.run("client kube")
+                .contains(Authority.parse(node.read(AUTHORITY)).members().trusted()));
+    }
+
+    @Test
+    void aSingleAuthorityLeavesEtcdAlone() throws IOException {
+        node.restore("eee2aa00", "member");
+        commands.setUp("--tls-authority", AUTHORITY);
+        assertEquals("1\n", commands.run("check --authority " + AUTHORITY));
+        assertEquals("replaced /etc/etcd-aws/pki/client.pem\n", commands.run("refresh"));
+        assertEquals(
+                List.of(),
+                node.calls.stream()
+                        .filter(call -> !call.matches("(ip|chown) .*"))
+                        .toList());
+        commands.assertFails("rotate", "contains a single authority, which you replace by hand");
+        commands.assertFails("restrict", "only a member with an authority of format 2");
+    }
+
+    @Test
+    void anEtcdThatIsStoppedIsNotRestartedAndAFailedRestartKeepsItsExitCode() throws IOException {
+        node.restore("fb450a68", "member");
+        node.programs = command -> new Programs.Result(3, "", "");
+        assertEquals("[]", commands.plan("restart-etcd"));
+
+        node.programs = command -> new Programs.Result(command.contains("is-active") ? 0 : 6, "", "no turn\n");
+        assertTrue(commands.plan("restart-etcd").contains("restart etcd"));
+        assertFalse(node.calls.contains("/opt/etcd-aws/etcd-aws restart-etcd"));
+        assertEquals(ExitCode.TIMED_OUT, commands.lines.run("certificates refresh"));
+        assertTrue(commands.lines.errors().contains("no turn"));
+        commands.assertFails("rotate", "not all members are healthy; nothing was changed");
+    }
+
+    @Test
+    void noCertificateIsOfferedUntilClientsAreRestricted() throws IOException {
+        node.restore("fb450a68", "member");
+        node.write(CLIENT, "");
+        assertTrue(commands.plan("offer").contains("turn on its authentication"));
+        commands.assertFails(
+                "offer", "cannot turn on etcd's authentication, so clients get no certificate: cannot call");
+        assertEquals("", node.read(CLIENT));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "--nonsense",
+                "client",
+                "client a/CN=root",
+                "client a b",
+                "check",
+                "check --client a --authority b",
+                "renew now"
+            })
+    void wrongUsageHasExitCode2(String line) {
+        assertEquals(2, commands.lines.run("certificates " + line).code());
+    }
+}

@@ -1,0 +1,95 @@
+package io.etcdaws.node.reports;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.ScriptedServer;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.startup.wiring.CommandLines;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MetricsCommandTest {
+    private static final String WELL = "Ready 1\nHasLeader 1\nConverged 1\n";
+
+    private final CommandLines commandLines = new CommandLines();
+    private final FakeCloudWatch aws = new FakeCloudWatch(commandLines);
+    private final ScriptedServer node = ScriptedServer.start()
+            .on("GET /health/ready", ScriptedServer.text("ok"))
+            .on("GET /metrics", ScriptedServer.text("etcd_aws_since_converged_seconds 0.0\n"))
+            .on("GET /etcd/metrics", ScriptedServer.text("etcd_server_has_leader 1\n"));
+
+    @BeforeEach
+    void nameTheNode() {
+        commandLines.environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", "127.0.0.1:" + node.port());
+        commandLines.environment.put("ETCD_LISTEN_METRICS_URLS", node.url() + "/etcd," + ScriptedServer.nowhere());
+        commandLines.environment.put("ETCD_AWS_GROUP_NAME", "my-group");
+    }
+
+    @AfterEach
+    void close() {
+        aws.close();
+        node.close();
+    }
+
+    @Test
+    void theMetricsAreSentForTheGroupWhateverTheOtherSettingsAre() {
+        commandLines.environment.putAll(
+                Map.of("PROXY_ASG", "etcd", "ETCD_AWS_MISSPELLED", "1", "ETCD_CLIENT_PORT", "none"));
+        assertEquals(ExitCode.DONE, commandLines.run("metrics"));
+        assertEquals("", commandLines.results());
+        assertEquals(1, aws.server.requests().size());
+        ScriptedServer.Request request = aws.server.requests().get(0);
+        assertTrue(request.header("Authorization").orElseThrow().contains("/eu-west-1/monitoring/"));
+        for (String text : List.of("etcd-aws", "Group", "my-group", "Ready", "HasLeader", "Converged")) {
+            assertTrue(request.body().contains(text), text);
+        }
+    }
+
+    @Test
+    void aDryRunAndPrintSendNothing() {
+        commandLines.run("metrics --dry-run");
+        assertEquals("would send for the group my-group:\n" + WELL + "nothing was changed\n", commandLines.results());
+        commandLines.environment.remove("ETCD_AWS_GROUP_NAME");
+        assertEquals(ExitCode.DONE, commandLines.run("metrics --print"));
+        assertEquals(WELL, commandLines.results());
+        assertEquals(1, commandLines.run("metrics").code());
+        assertEquals(List.of(), aws.server.asked());
+    }
+
+    @Test
+    void aNodeIsNotReadyIfPeriodicModeSaysSoOrIsDead() {
+        node.on("GET /health/ready", ScriptedServer.text(503, "waiting"));
+        commandLines.run("metrics --print");
+        assertEquals("Ready 0\nHasLeader 1\nConverged 1\n", commandLines.results());
+        commandLines.environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", "127.0.0.1:" + ScriptedServer.refusingPort());
+        commandLines.run("metrics --print");
+        assertEquals("Ready 0\nHasLeader 1\nConverged 0\n", commandLines.results());
+    }
+
+    @Test
+    void onlyAwsIsCalledThroughTheProxy() {
+        try (ScriptedServer proxy = ScriptedServer.start().otherwise(FakeCloudWatch.answer(200, ""))) {
+            System.setProperty("aws.endpointUrl", "http://aws.invalid");
+            commandLines.environment.put("HTTP_PROXY", proxy.url().toString());
+            assertEquals(ExitCode.DONE, commandLines.run("metrics"));
+            assertEquals(
+                    List.of("aws.invalid"),
+                    proxy.requests().stream()
+                            .map(it -> URI.create(it.target()).getHost())
+                            .toList());
+            assertEquals(3, node.requests().size());
+        }
+    }
+
+    @Test
+    void aRefusalNamesThePermission() {
+        aws.server.otherwise(FakeCloudWatch.answer(403, ""));
+        assertEquals(1, commandLines.run("metrics --output json").code());
+        assertTrue(commandLines.results().contains("cloudwatch:PutMetricData was denied"), commandLines.results());
+    }
+}

@@ -1,0 +1,124 @@
+package io.etcdaws.node.rules.setup;
+
+import static io.etcdaws.node.rules.setup.SetupOptionsTest.options;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.platform.config.EnvironmentFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingsAndUnitsTest {
+    @ParameterizedTest
+    @CsvSource({"member,SEPARATE_AUTHORITIES", "proxy,CLIENT"})
+    void theOptionsOfFb450a68GiveTheFilesThatItWrote(String role, Tls tls) throws IOException {
+        Path root = Path.of("src/test/resources/released/fb450a68/node", role);
+        List<String> stored = Files.readAllLines(root.resolve("etc/etcd-aws/setup.options"));
+        SetupOptions options = new SetupOptions(stored, "/");
+
+        assertEquals(stored, options.toStore(options.etcdChecksum()));
+        for (var file : SettingsFiles.of(options, tls).entrySet()) {
+            assertEquals(Files.readString(root.resolve(file.getKey().substring(1))), file.getValue(), file.getKey());
+        }
+    }
+
+    @Test
+    void letsTheServiceWriteToADirectoryForSnapshots() {
+        String dropIn = SettingsFiles.allowingToWrite("/mnt/a b%\"").orElseThrow();
+
+        assertTrue(dropIn.endsWith("[Service]\nReadWritePaths=\"-/mnt/a b%%\\\"\"\n"), dropIn);
+        assertEquals(Optional.empty(), SettingsFiles.allowingToWrite("/mnt/a\nb"));
+    }
+
+    private static String readBack(String value) {
+        SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/");
+        String text = Objects.requireNonNull(SettingsFiles.of(options, Tls.OFF).get(Layout.SETTINGS));
+        List<EnvironmentFile.Assignment> read = EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))
+                .assignments();
+        String found = read.get(read.size() - 1).value();
+        assertEquals(Optional.of(found), options.setting("LAST"));
+        return found;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a b",
+                " a ",
+                "a\\b",
+                "a\\",
+                "\"a",
+                "it's",
+                "\"a\" \"b\"",
+                "$(id) `id` \\$",
+                "a #b",
+                "größe",
+                "a=b;c"
+            })
+    void aValueSurvivesTheParserOfEnvironmentFiles(String value) {
+        assertEquals(value, readBack(value));
+    }
+
+    @Test
+    void quotesAroundAWholeValueAreNotPartOfIt() {
+        assertEquals("-Xa -Xb", readBack("\"-Xa -Xb\""));
+        assertEquals("a\\b", readBack("'a\\b'"));
+    }
+
+    @Test
+    void aMemberGetsEtcdsUnitOnlyForAReleaseAndRestrictsOnlyClientsWithTheirOwnAuthority() {
+        assertEquals(
+                List.of("etcd.service.d/etcd-aws.conf"),
+                Units.of(options(""), Tls.SINGLE_AUTHORITY, false, false).copied());
+        assertEquals(
+                new Units(
+                        List.of(
+                                "etcd.service",
+                                "etcd.service.d/etcd-aws.conf",
+                                "etcd.service.d/etcd-aws-restrict.conf"),
+                        List.of(
+                                "etcd-aws.service",
+                                "etcd.service",
+                                "etcd-aws-metrics.timer",
+                                "etcd-aws-certificates.timer",
+                                "etcd-aws-audit.service"),
+                        List.of("etcd-aws-once.service")),
+                Units.of(options("--metrics --audit-log a"), Tls.SEPARATE_AUTHORITIES, true, true));
+    }
+
+    @Test
+    void aProxyRunsAGatewayOnlyIfItHasEtcd() {
+        SetupOptions proxy = options("--role proxy --group g");
+
+        assertEquals(
+                new Units(List.of(), List.of("etcd-aws.service"), List.of()), Units.of(proxy, Tls.OFF, false, false));
+        assertTrue(Units.of(proxy, Tls.OFF, true, false).enabled().contains("etcd-gateway.service"));
+    }
+
+    @Test
+    void theRoleOnceHasNoPeriodicMode() {
+        Units once = Units.of(options("--role once"), Tls.OFF, false, true);
+
+        assertEquals(List.of("etcd.service", "etcd-aws-once.service"), once.enabled());
+        assertEquals(List.of("etcd-aws.service"), once.disabled());
+        assertFalse(once.restartsPeriodicMode(List.of(Layout.SETTINGS)));
+    }
+
+    @Test
+    void aNewTrustedCertificateNeedsARestartByHandOnlyWithASingleAuthority() {
+        List<String> changed = List.of(Layout.PKI + "/ca.pem");
+
+        assertTrue(Units.adviceAfter(changed, Tls.SINGLE_AUTHORITY).isPresent());
+        assertEquals(Optional.empty(), Units.adviceAfter(changed, Tls.SEPARATE_AUTHORITIES));
+    }
+}

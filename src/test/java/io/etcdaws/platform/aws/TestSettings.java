@@ -1,0 +1,34 @@
+package io.etcdaws.platform.aws;
+
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.config.Defaults;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Settings for tests: a member without a configured group name, three attempts, and a backoff from one second. */
+public final class TestSettings {
+    public static final Node NODE =
+            new Node(new InstanceId("i-00000001"), Address.parse("10.0.0.1"), "eu-central-1", "eu-central-1a");
+
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private Defaults<AwsSettings> settings = Defaults.AWS
+            .with("metadataTimeout", TIMEOUT)
+            .with("callTimeout", TIMEOUT)
+            .with("launchHook", Optional.of("etcd-launch"))
+            .with("terminateHook", Optional.empty())
+            .with("maxAttempts", 3)
+            .with("backoffBase", Duration.ofSeconds(1))
+            .with("backoffMax", Duration.ofSeconds(20))
+            .with("scanMaxAge", Duration.ofSeconds(5));
+
+    void set(String name, Object value) {
+        settings = settings.with(name, value);
+    }
+
+    public AwsSettings build() {
+        return settings.build();
+    }
+}

@@ -1,0 +1,90 @@
+package io.etcdaws.platform.etcd.client;
+
+import static io.etcdaws.platform.etcd.EtcdException.await;
+import static io.etcdaws.platform.etcd.credentials.PemFixtures.CA;
+import static io.etcdaws.platform.etcd.credentials.PemFixtures.OTHER_CA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.etcdaws.ScriptedServer;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.etcd.credentials.CredentialFiles;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.etcd.credentials.PemFixtures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
+    @TempDir
+    Path folder;
+
+    @AutoClose
+    private ScriptedServer server;
+
+    private Credentials credentials = Credentials.none();
+    private String url;
+
+    @BeforeEach
+    void start() throws Exception {
+        server = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 1), "3.5.16");
+        url = "https://127.0.0.1:" + server.port();
+        trust(CA);
+    }
+
+    @Test
+    void readsAnEtcdThatRequiresAClientCertificate() throws Exception {
+        assertInstanceOf(Serving.class, probe(url));
+        X509Certificate shown =
+                PemFixtures.pem(PemFixtures.SERVER_CERTIFICATE).certificates().get(0);
+        assertEquals(Optional.of(shown.getNotAfter().toInstant()), credentials.expiryAt("127.0.0.1"));
+        assertEquals(Optional.empty(), credentials.expiryAt("127.0.0.2"));
+        settings.set("certFile", Optional.empty()).set("keyFile", Optional.empty());
+        assertRejected(probe(url));
+    }
+
+    @Test
+    void trustsEveryAuthorityOfItsBundleAndNoOther() throws Exception {
+        trust(OTHER_CA);
+        assertRejected(probe(url), "TLS");
+        trust(OTHER_CA + CA);
+        assertInstanceOf(Serving.class, probe(url));
+    }
+
+    @Test
+    void checksTheNameOfTheServerUnlessToldNotTo() throws Exception {
+        try (ScriptedServer other = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 2), "3.5.16")) {
+            url = "https://127.0.0.2:" + other.port();
+            assertRejected(probe(url), "No subject alternative names matching IP address 127.0.0.2");
+            settings.set("insecureSkipVerify", true);
+            assertInstanceOf(Serving.class, probe(url));
+            trust(OTHER_CA);
+            assertInstanceOf(Serving.class, probe(url));
+        }
+    }
+
+    @Test
+    void aWrongSchemeIsRejectedInBothDirections() throws Exception {
+        assertRejected(probe("http://127.0.0.1:" + server.port()));
+        Transcripts.serving(clientPort, "3.5.16");
+        assertRejected(probe("https://127.0.0.1:" + clientPort.port()));
+    }
+
+    private void trust(String ca) throws IOException {
+        settings.useTls(folder, ca, PemFixtures.CLIENT_CERTIFICATE, PemFixtures.CLIENT_KEY_SEC1);
+    }
+
+    private PeerState probe(String at) throws Exception {
+        credentials = new CredentialFiles(settings.build()).load();
+        client.use(credentials);
+        return await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), SettingsBuilder.TIMEOUT));
+    }
+}

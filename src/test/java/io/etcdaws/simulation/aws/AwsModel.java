@@ -1,0 +1,374 @@
+package io.etcdaws.simulation.aws;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Models an auto scaling group and its EC2 instances. The group launches and terminates instances to reach its desired
+ * capacity, and waits at lifecycle hooks. The model keeps recent states so that it can give stale answers.
+ */
+public final class AwsModel {
+    public static final long REMEMBERED = 30_000;
+    private static final long POLL_INTERVAL = 4_000;
+    private static final long DRAINING = 30_000;
+    private static final int WEIGHT = 4;
+
+    private record Moment(long at, Group group) {}
+
+    private final Simulation world;
+    private final Map<InstanceId, SimulatedInstance> machines = new LinkedHashMap<>();
+    private final Deque<Address> freed = new ArrayDeque<>();
+    private final Deque<Moment> history = new ArrayDeque<>();
+    private final WarmPoolModel warmPool;
+    private final Map<String, String> otherTags = new HashMap<>();
+    private int launched;
+
+    /** The desired capacity, in instances. */
+    public int desired;
+
+    /** A suspended group neither launches nor terminates instances. */
+    public boolean suspended;
+
+    public Optional<ClusterTag> tag = Optional.empty();
+
+    public AwsModel(Simulation world) {
+        this.world = world;
+        this.warmPool = new WarmPoolModel(world);
+    }
+
+    /** Sets the desired capacity and starts maintaining it. */
+    public void begin(int wanted) {
+        setDesired(wanted);
+        maintainCapacity();
+        if (world.plan.has(Option.WARM_POOL)) {
+            warmPool.receiveNew(launch());
+        }
+    }
+
+    // Queries.
+
+    public List<SimulatedInstance> machines() {
+        return List.copyOf(machines.values());
+    }
+
+    public Stream<SimulatedInstance> inGroup() {
+        return machines.values().stream().filter(machine -> machine.inGroup);
+    }
+
+    public Group group() {
+        return history.getLast().group();
+    }
+
+    /** The group as it was some time ago. */
+    public Group group(long millisAgo) {
+        Group found = history.getFirst().group();
+        for (Moment moment : history) {
+            if (moment.at() <= world.time.now() - millisAgo) {
+                found = moment.group();
+            }
+        }
+        return found;
+    }
+
+    /** Whether the condition has held throughout the last {@code millis}. False if the history is shorter. */
+    public boolean heldFor(long millis, Predicate<Group> condition) {
+        long since = world.time.now() - millis;
+        Iterator<Moment> latestFirst = history.descendingIterator();
+        while (latestFirst.hasNext()) {
+            Moment moment = latestFirst.next();
+            if (!condition.test(moment.group())) {
+                return false;
+            }
+            if (moment.at() <= since) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public Optional<SimulatedInstance> machine(InstanceId id) {
+        return Optional.ofNullable(machines.get(id));
+    }
+
+    public Optional<SimulatedInstance> machineAt(Address address) {
+        for (SimulatedInstance machine : machines.values()) {
+            if (machine.address.equals(address) && !machine.state.terminal()) {
+                return Optional.of(machine);
+            }
+        }
+        return Optional.empty();
+    }
+
+    public boolean isTagged(Predicate<ClusterTag> which) {
+        return tag.filter(which).isPresent();
+    }
+
+    public boolean wasTaggedFor(long millis, Predicate<ClusterTag> which) {
+        return heldFor(millis, group -> group.clusterTag().filter(which).isPresent());
+    }
+
+    /** Whether the group's tag says that the operator gave that cluster up. */
+    public boolean isGivenUp(ClusterId cluster) {
+        return tag.filter(it -> it.replaced().contains(cluster.toString())).isPresent();
+    }
+
+    // Actions of operators and AWS.
+
+    public void setDesired(int capacity) {
+        desired = capacity;
+        changed();
+    }
+
+    public void tag(String cluster) {
+        tag = Optional.of(ClusterTag.parse(cluster));
+        changed();
+    }
+
+    public void setTag(String key, String value) {
+        otherTags.put(key, value);
+        changed();
+    }
+
+    /** Terminates an instance through EC2, without waiting at a hook. */
+    public void terminate(SimulatedInstance machine) {
+        if (machine.state.terminal()) {
+            return;
+        }
+        machine.state = InstanceState.SHUTTING_DOWN;
+        freed.add(machine.address);
+        world.ended(machine);
+        changed();
+        world.time.after(3_000, () -> {
+            machine.state = InstanceState.TERMINATED;
+            changed();
+        });
+    }
+
+    public void stop(SimulatedInstance machine) {
+        if (machine.runs()) {
+            machine.state = InstanceState.STOPPED;
+            world.ended(machine);
+            changed();
+        }
+    }
+
+    public void start(SimulatedInstance machine) {
+        if (machine.state == InstanceState.STOPPED) {
+            machine.state = InstanceState.RUNNING;
+            changed();
+            world.started(machine);
+        }
+    }
+
+    public void standby(SimulatedInstance machine, boolean whether) {
+        if (machine.inGroup && machine.lifecycle.equals(whether ? "InService" : "Standby")) {
+            move(machine, whether ? "Standby" : "InService");
+        }
+    }
+
+    public void detach(SimulatedInstance machine) {
+        if (machine.inGroup) {
+            machine.inGroup = false;
+            changed();
+        }
+    }
+
+    /** Takes a machine out of service, as scaling in, rebalancing and instance refresh do. */
+    public void retire(SimulatedInstance machine) {
+        if (!machine.inGroup || machine.isLeaving()) {
+            return;
+        }
+        machine.target = "Terminated";
+        move(machine, "Terminating");
+        drain(
+                machine,
+                () -> world.hooks.pass(machine, Transition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
+    }
+
+    /** A load balancer drains the connections of a running instance before any hook. */
+    void drain(SimulatedInstance machine, Runnable next) {
+        if (world.plan.has(Option.DRAINING) && machine.runs()) {
+            world.time.after(DRAINING, next);
+        } else {
+            next.run();
+        }
+    }
+
+    /** Replaces the root volume after the terminate hook. The instance reboots, and waits at the launch hook. */
+    public void replaceRootVolume(SimulatedInstance machine, Runnable reboot) {
+        // AWS refuses this in a group with a warm pool.
+        if (!machine.lifecycle.equals("InService")
+                || !world.plan.has(Option.HOOKS)
+                || world.plan.has(Option.WARM_POOL)) {
+            return;
+        }
+        String proceeds = "ReplacingRootVolume:Proceed";
+        world.hooks.pass(machine, Transition.TERMINATING, "ReplacingRootVolume:Wait", () -> {
+            move(machine, proceeds);
+            world.time.after(5_000, () -> {
+                if (machine.runs() && machine.lifecycle.equals(proceeds)) {
+                    reboot.run();
+                    putInService(machine);
+                } else if (machine.lifecycle.equals(proceeds)) {
+                    proceed(machine);
+                }
+            });
+        });
+    }
+
+    private void proceed(SimulatedInstance machine) {
+        move(machine, "Terminating:Proceed");
+        terminate(machine);
+        world.time.after(4_000, () -> {
+            machine.inGroup = false;
+            changed();
+        });
+    }
+
+    void move(SimulatedInstance machine, String lifecycle) {
+        machine.lifecycle = lifecycle;
+        changed();
+    }
+
+    // Automatic actions of the group.
+
+    private void maintainCapacity() {
+        if (!suspended) {
+            replaceEnded();
+            scale();
+        }
+        world.time.after(POLL_INTERVAL / 2 + world.random.nextLong(POLL_INTERVAL), this::maintainCapacity);
+    }
+
+    private void replaceEnded() {
+        for (SimulatedInstance machine : serving()) {
+            if (machine.state.terminal() || machine.state == InstanceState.STOPPED) {
+                proceed(machine);
+            }
+        }
+    }
+
+    private void scale() {
+        List<SimulatedInstance> serving = serving();
+        for (int missing = desired - serving.size(); missing > 0; missing--) {
+            if (!warmPool.resumeOne()) {
+                launch();
+            }
+        }
+        List<SimulatedInstance> left = new ArrayList<>(serving);
+        while (left.size() > desired) {
+            SimulatedInstance surplus = left.remove(world.random.nextInt(left.size()));
+            if (world.plan.has(Option.WARM_POOL) && surplus.runs() && surplus.lifecycle.equals("InService")) {
+                warmPool.receiveReturning(surplus);
+            } else {
+                retire(surplus);
+            }
+        }
+    }
+
+    /** The instances that count toward the desired capacity. */
+    private List<SimulatedInstance> serving() {
+        return inGroup()
+                .filter(machine -> !machine.isLeaving() && !machine.lifecycle.equals("Standby"))
+                .toList();
+    }
+
+    public SimulatedInstance launch() {
+        launched++;
+        Address address = world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
+        SimulatedInstance machine =
+                new SimulatedInstance(launched, address, "eu-central-1" + "abc".charAt(launched % 3));
+        // No two machines agree on the time.
+        long ahead = world.random.nextLong(7_200_000) - 3_600_000;
+        // A recorder dates the changes by its clock, so there a wrong one is a fault of its own.
+        machine.wallAhead = world.plan.has(Option.RECORDING) ? 0 : ahead;
+        machine.inGroup = true;
+        if (world.plan.has(Step.Kind.PAUSE_GROUP)) {
+            machine.wallAhead = 0; // A pause ends by that clock, too.
+        }
+        machines.put(machine.id, machine);
+        changed();
+        world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
+        return machine;
+    }
+
+    /** Starts a stopped instance as if it were launched. */
+    void resume(SimulatedInstance machine) {
+        machine.state = InstanceState.PENDING;
+        move(machine, "Pending");
+        world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
+    }
+
+    private Address newAddress() {
+        return Address.parse("10.0." + launched / 200 + "." + (launched % 200 + 1));
+    }
+
+    private void boot(SimulatedInstance machine) {
+        if (machine.state != InstanceState.PENDING) {
+            return;
+        }
+        machine.state = InstanceState.RUNNING;
+        if (machine.isWarm()) {
+            warmPool.enter(machine, Transition.LAUNCHING);
+        } else {
+            putInService(machine);
+        }
+        world.started(machine);
+    }
+
+    private void putInService(SimulatedInstance machine) {
+        world.hooks.pass(machine, Transition.LAUNCHING, "Pending:Wait", () -> move(machine, "InService"));
+    }
+
+    /** Gives a machine another address. */
+    public void readdress(SimulatedInstance machine) {
+        launched++;
+        machine.oldAddresses.add(machine.address);
+        machine.address = newAddress();
+        changed();
+    }
+
+    private void changed() {
+        world.changed();
+        List<Instance> instances = inGroup()
+                .map(machine -> instance(machine, Optional.of(new LifecycleState(machine.lifecycle))))
+                .toList();
+        int weight = world.plan.has(Option.WEIGHTS) ? WEIGHT : 1;
+        Map<InstanceId, Integer> weights = new HashMap<>();
+        instances.stream().filter(it -> weight > 1).forEach(it -> weights.put(it.id(), weight));
+        history.add(new Moment(
+                world.time.now(), new Group("etcd", desired * weight, instances, tag, weights, Pause.in(otherTags))));
+        while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
+            history.removeFirst();
+        }
+    }
+
+    /** An instance as EC2 and Auto Scaling describe it. */
+    public static Instance instance(SimulatedInstance machine, Optional<LifecycleState> lifecycle) {
+        Optional<Address> address = machine.state.terminal() ? Optional.empty() : Optional.of(machine.address);
+        return new Instance(machine.id, lifecycle, machine.state, address, Set.of(), machine.zone);
+    }
+}

@@ -1,0 +1,79 @@
+package io.etcdaws.simulation.aws;
+
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.time.VirtualTime;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Models the lifecycle hooks of the group. Only the hook that holds an instance can be completed or extended. */
+public final class HookModel {
+    public static final long TIMEOUT = 60_000;
+
+    /** Heartbeats hold an instance for no longer than 100 timeouts. */
+    private static final int MOST_TIMEOUTS = 100;
+
+    private record Action(Transition hook, String state, long since, Runnable next, VirtualTime.Event timeout) {}
+
+    private final Simulation world;
+    private final Map<SimulatedInstance, Action> actions = new HashMap<>();
+
+    public HookModel(Simulation world) {
+        this.world = world;
+    }
+
+    /** Holds the instance in that state, if the group has hooks and the instance runs. Then it goes on. */
+    void pass(SimulatedInstance machine, Transition hook, String state, Runnable next) {
+        if (world.plan.has(Option.HOOKS) && machine.runs()) {
+            world.aws.move(machine, state);
+            start(machine, hook, state, world.time.now(), next);
+        } else {
+            next.run();
+        }
+    }
+
+    private void start(SimulatedInstance machine, Transition hook, String state, long since, Runnable next) {
+        Action before = actions.put(
+                machine, new Action(hook, state, since, next, world.time.after(TIMEOUT, () -> expire(machine, hook))));
+        if (before != null) {
+            before.timeout().cancel();
+        }
+    }
+
+    private void expire(SimulatedInstance machine, Transition hook) {
+        if (hook == Transition.TERMINATING && holds(machine, hook)) {
+            world.each(invariant -> invariant.expires(machine));
+        }
+        complete(machine, hook);
+    }
+
+    public boolean holds(SimulatedInstance machine, Transition hook) {
+        return action(machine, hook).isPresent();
+    }
+
+    private Optional<Action> action(SimulatedInstance machine, Transition hook) {
+        return Optional.ofNullable(actions.get(machine))
+                .filter(action -> action.hook() == hook && action.state().equals(machine.lifecycle))
+                .filter(action -> machine.inGroup || machine.isWarm());
+    }
+
+    /** Returns whether the instance was waiting at that hook. */
+    public boolean complete(SimulatedInstance machine, Transition hook) {
+        Optional<Action> held = action(machine, hook);
+        held.ifPresent(action -> {
+            actions.remove(machine);
+            action.timeout().cancel();
+            action.next().run();
+        });
+        return held.isPresent();
+    }
+
+    public boolean extend(SimulatedInstance machine, Transition hook) {
+        Optional<Action> held = action(machine, hook);
+        held.filter(action -> world.time.now() - action.since() < TIMEOUT * MOST_TIMEOUTS)
+                .ifPresent(action -> start(machine, hook, action.state(), action.since(), action.next()));
+        return held.isPresent();
+    }
+}

@@ -1,0 +1,210 @@
+package io.etcdaws.simulation.aws;
+
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.model.Trial;
+import io.etcdaws.model.Witnesses;
+import io.etcdaws.model.aws.Announcements;
+import io.etcdaws.model.aws.Announcements.Rebalance;
+import io.etcdaws.model.aws.Announcements.SpotAction;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.simulation.StartFaults;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.Launcher;
+import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.program.RestoreRun;
+import io.etcdaws.simulation.time.VirtualTime;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** An instance: its disk, its etcd, and the copies of the program that run on it. */
+public final class SimulatedInstance {
+    public final InstanceId id;
+    public Address address;
+    public final List<Address> oldAddresses = new ArrayList<>();
+    final String zone;
+    public final List<Program> programs = new ArrayList<>();
+
+    /** The members that the program has recorded as rebuilt. */
+    public final Set<MemberId> rebuilt = new HashSet<>();
+
+    /** The file beside the peers file. */
+    public Optional<Witnesses> witnesses = Optional.empty();
+
+    public InstanceState state = InstanceState.PENDING;
+
+    /** Whether its auto scaling group counts it among its instances. */
+    public boolean inGroup;
+
+    public String lifecycle = "Pending";
+
+    /** Its target lifecycle state. */
+    public String target = "InService";
+
+    /** Whether EC2 has announced its interruption. */
+    public boolean interrupted;
+
+    /** Whether EC2 has recommended rebalancing. */
+    public boolean atRisk;
+
+    public @Nullable SimulatedEtcd etcd;
+
+    public @Nullable DataDisk data;
+
+    public @Nullable String peersFile;
+
+    /** Which copy of the program has the lock for deciding how etcd starts. */
+    public @Nullable Program lockedBy;
+
+    /** The one-shot run that last allowed etcd to start. */
+    public @Nullable Program decider;
+
+    /** An operator's restore that runs here. */
+    public @Nullable RestoreRun restore;
+
+    /** Whether the restore holds the lock. */
+    public boolean lockedByRestore;
+
+    /** The data directory as real files, once a restore has run here. */
+    public @Nullable Path files;
+
+    /** The data that was set aside, the oldest first. */
+    public final List<DataDisk> setAside = new ArrayList<>();
+
+    /** The restore that an operator has begun here, until it is done. */
+    public Optional<Restore.Request> unfinished = Optional.empty();
+
+    /** When etcd was last allowed to start, in milliseconds. */
+    public long allowedAt = VirtualTime.NEVER;
+
+    /** Whether the peers file was written or found up to date since the last boot. */
+    public boolean fileReady;
+
+    /** For a machine outside AWS: whether its member's name looks like an instance id. */
+    public boolean namedLikeAnInstance;
+
+    /** When its etcd hung or went down; {@code Long.MAX_VALUE} if it has not. */
+    public long goneSince = Long.MAX_VALUE;
+
+    /** Its member's name, if an operator formed the cluster before installing the program. */
+    public Optional<String> givenName = Optional.empty();
+
+    /** What etcd reads instead of the peers file. */
+    public Optional<Launcher.PeersFileText> configFile = Optional.empty();
+
+    /** The cluster that {@code --force-new-cluster} names in etcd's unit. */
+    public Optional<String> givenUp = Optional.empty();
+
+    /** When the paused machine resumes, in milliseconds since the beginning. It does not answer until then. */
+    public long pausedUntil;
+
+    /** The service manager does not start etcd before this time. */
+    public long etcdDisabledUntil;
+
+    /** When it last booted, in milliseconds since the beginning. */
+    public long bootedAt;
+
+    /** How far its wall clock is ahead, in milliseconds. */
+    public long wallAhead;
+
+    /** What {@link #wallAhead} was before each step of the clock. */
+    public final List<Long> earlierWallAhead = new ArrayList<>();
+
+    /** Why etcd fails here with any data. */
+    public Optional<StartFaults.Setup> brokenSetup = Optional.empty();
+
+    /** The error with which etcd has last exited, unless it has served since. */
+    public Optional<String> etcdError = Optional.empty();
+
+    /** The data with which etcd was last allowed to start, unless it has served since. */
+    public @Nullable DataDisk startedWith;
+
+    /** The latest trial of that data. */
+    public Optional<Trial> trial = Optional.empty();
+
+    /** Whether writing the peers file fails. */
+    public boolean fileUnwritable;
+
+    /** Whether its disk has no room for a copy of the database. */
+    public boolean shortOfRoom;
+
+    /** Since when its disk is slow, in milliseconds. */
+    public long slowSince = Long.MAX_VALUE;
+
+    public SimulatedInstance(int number, Address address, String zone) {
+        this.id = new InstanceId("i-%08x".formatted(number));
+        this.address = address;
+        this.zone = zone;
+    }
+
+    /** The copies of the program that run in periodic mode. */
+    public List<Program> periodic() {
+        return programs.stream().filter(Program::isPeriodic).toList();
+    }
+
+    public PeerUrl peerUrl() {
+        return PeerUrl.of("http", address, 2380);
+    }
+
+    public boolean isLeaving() {
+        return lifecycle.startsWith("Terminating");
+    }
+
+    /** Whether it is in the warm pool, or on its way there. It is then not {@link #inGroup}. */
+    public boolean isWarm() {
+        return lifecycle.startsWith("Warmed");
+    }
+
+    /** What the program makes of its metadata. */
+    public Optional<Notice> notice() {
+        return new Announcements(
+                        Optional.of(target),
+                        Optional.of(new SpotAction("terminate", Optional.empty()))
+                                .filter(it -> interrupted),
+                        Optional.of(new Rebalance(Optional.empty())).filter(it -> atRisk))
+                .notice();
+    }
+
+    public boolean hasData(Predicate<DataDisk> which) {
+        return data != null && which.test(data);
+    }
+
+    public boolean hasDataOf(MemberId member) {
+        return data != null && data.self.equals(member);
+    }
+
+    /** Whether its data was copied from another machine. */
+    public boolean holdsCopy() {
+        return data != null && data.writtenOn != null && !data.writtenOn.equals(id);
+    }
+
+    public boolean runs() {
+        return state == InstanceState.RUNNING;
+    }
+
+    public Node node() {
+        return new Node(id, address, "eu-central-1", zone);
+    }
+
+    @Override
+    public String toString() {
+        return id + " (" + address + ")";
+    }
+
+    public void stepClock(long millis) {
+        earlierWallAhead.add(wallAhead);
+        wallAhead += millis;
+    }
+}

@@ -1,0 +1,50 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.program.Program;
+
+/** The excuses that several invariants share. Each method counts, so ask only about a promise that is broken. */
+public record CommonExcuses(Simulation world) {
+    boolean faultSince(long moment) {
+        return world.excuses(Excuse.RECENT_CHANGE, world.disturbedSince(moment));
+    }
+
+    boolean lostProbe(Program program, long since) {
+        return world.excuses(Excuse.LOST_PROBE, program.missedSince(since));
+    }
+
+    boolean pause(Program program, long since) {
+        return world.excuses(Excuse.PAUSED_PROGRAM, program.pausedSince(since));
+    }
+
+    boolean wrongAwsAnswer() {
+        return world.excuses(Excuse.WRONG_AWS_ANSWER, !world.calls.awsIsAccurate());
+    }
+
+    boolean unknownDataDirectory() {
+        return world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, !world.plan.dataSeen());
+    }
+
+    public boolean unexaminedData() {
+        return unknownDataDirectory() || world.excuses(Excuse.START_WITHOUT_ONCE, !world.plan.decidesStarts());
+    }
+
+    boolean unseenDiskFault() {
+        return world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, world.recovery.diskLostUnseen());
+    }
+
+    boolean rolledBackDisk() {
+        return world.excuses(Excuse.ROLLED_BACK_DISK, world.recovery.diskRolledBack());
+    }
+
+    boolean movedData(SimulatedInstance machine) {
+        return world.excuses(
+                Excuse.DATA_MOVED_AWAY,
+                machine.hasData(data -> data.movedAway || data.movedBackAt > world.time.now() - Invariant.MAX_AGE));
+    }
+
+    public boolean beingOutside(SimulatedInstance machine) {
+        return world.excuses(Excuse.OUTSIDE_THE_GROUP, !machine.inGroup);
+    }
+}

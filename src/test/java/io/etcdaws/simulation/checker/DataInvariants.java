@@ -1,0 +1,328 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
+import io.etcdaws.simulation.aws.AwsModel;
+import io.etcdaws.simulation.aws.HookModel;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.ClusterState;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.Program;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The program loses no data. */
+public record DataInvariants(Simulation world) {
+    public List<Invariant> all() {
+        return List.of(
+                new NoWriteIsLost(),
+                new ACopyNeverStarts(),
+                new OnlyALostClusterIsReplaced(),
+                new NeededDataStays(),
+                new ARestoreTakesTheNewestData());
+    }
+
+    /** A write that was acknowledged is in the log of every later leader. */
+    final class NoWriteIsLost extends Invariant {
+        @Nullable
+        private Entry acknowledged;
+
+        private final Map<MemberId, DataDisk> first = new HashMap<>();
+
+        /** Whether a copy has started. {@link ACopyNeverStarts} judges whether the program could have known. */
+        private boolean copyStarted;
+
+        private boolean lostEntriesStarted;
+
+        @Override
+        public void launches(SimulatedInstance machine) {
+            copyStarted |= machine.data != null && machine.data.original != null;
+            lostEntriesStarted |= machine.hasData(DataDisk::hasLostEntries);
+        }
+
+        @Override
+        public void acknowledged(Entry entry) {
+            if (acknowledged == null
+                    || !entry.state().cluster().equals(acknowledged.state().cluster())
+                    || entry.index() > acknowledged.index()) {
+                acknowledged = entry;
+            }
+        }
+
+        @Override
+        public void elected(SimulatedEtcd leader) {
+            Entry written = acknowledged;
+            if (written == null
+                    || !leader.disk.cluster.equals(written.state().cluster())
+                    || Objects.requireNonNull(leader.disk.last).holds(written)) {
+                return;
+            }
+            boolean left = world.survivingDisks().anyMatch(disk -> disk.last != null && disk.last.holds(written));
+            if (!world.excusedBy.rolledBackDisk()
+                    && !world.excusedBy.unseenDiskFault()
+                    && !world.excuses(Excuse.UNRECOGNISED_COPY, copyStarted)
+                    && !(lostEntriesStarted && world.excusedBy.unexaminedData())
+                    && !world.excuses(
+                            Excuse.SAME_IDS_AGAIN, world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))
+                    && !world.excuses(Excuse.MAJORITY_LOST, !left)) {
+                throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
+            }
+        }
+
+        @Override
+        public void ready(SimulatedEtcd process) {
+            first.putIfAbsent(process.self(), process.disk);
+        }
+
+        /** Whether the group has reused the addresses of the initial cluster, and so has the same ids again. */
+        private boolean isBornAgain(ClusterId cluster) {
+            return world.machines().stream()
+                    .flatMap(machine -> Optional.ofNullable(machine.data).stream())
+                    .filter(disk -> disk.cluster.equals(cluster))
+                    .anyMatch(disk -> first.getOrDefault(disk.self, disk) != disk);
+        }
+    }
+
+    /** An etcd never starts with data that was copied from another node: two members with one id would vote. */
+    final class ACopyNeverStarts extends Invariant {
+        private final Map<SimulatedEtcd, Long> readyAt = new HashMap<>();
+        private final Set<DataDisk> started = new HashSet<>();
+
+        @Override
+        public void launches(SimulatedInstance machine) {
+            boolean isCopy = machine.holdsCopy() || machine.hasData(data -> data.original != null);
+            if (isCopy
+                    && !world.excusedBy.unexaminedData()
+                    && !world.excuses(Excuse.UNRECOGNISED_COPY, !machine.holdsCopy() && !originalServes(machine))) {
+                throw violated("etcd starts on " + machine + " with data that was copied from another node");
+            }
+        }
+
+        @Override
+        public void ready(SimulatedEtcd process) {
+            readyAt.put(process, world.time.now());
+        }
+
+        /**
+         * Whether the original was visibly serving before the copy first started, regardless of the note beside the
+         * copy.
+         */
+        private boolean originalServes(SimulatedInstance machine) {
+            DataDisk data = machine.data;
+            if (data == null || data.original == null || !started.add(data)) {
+                return false;
+            }
+            Program decider = Objects.requireNonNull(machine.decider);
+            return machine.inGroup
+                    && world.calls.awsIsAccurate()
+                    && !world.calls.awsFailedSince(decider.startedAt)
+                    && !decider.missedSince(decider.startedAt)
+                    && !decider.pausedSince(decider.startedAt)
+                    && !world.disturbedSince(decider.startedAt)
+                    && world.etcd.processes().stream()
+                            .filter(process ->
+                                    process.disk == data.original && !process.frozen && process.machine.inGroup)
+                            .filter(process -> readyAt.getOrDefault(process, Long.MAX_VALUE) < decider.startedAt)
+                            .anyMatch(process -> world.network.connected(machine.address, process.address()));
+        }
+    }
+
+    /**
+     * Without {@code --replace}, a restore never replaces a serving cluster, unless a quorum has lost its data. Serving
+     * means that it served both when the group was tagged and when the first node gave it up.
+     */
+    final class OnlyALostClusterIsReplaced extends Invariant {
+        private final List<Long> commits = new ArrayList<>();
+        private boolean gaveUpQuorum;
+
+        @Override
+        public void committed(SimulatedEtcd leader, Entry entry) {
+            if (world.isOfGroup(leader)) {
+                commits.add(world.time.now());
+            }
+        }
+
+        @Override
+        public void setsAside(SimulatedInstance machine) {
+            gaveUpQuorum |= Optional.ofNullable(machine.data)
+                    .flatMap(data -> world.recovery.newestState(data.cluster))
+                    .filter(state -> state.countVoters(voter -> hasDataOf(machine, voter)) > 0)
+                    .filter(state -> othersWithData(state, machine) + 1 == state.quorum())
+                    .isPresent();
+        }
+
+        @Override
+        public void restores(ClusterId cluster, boolean replace, long taggedAt) {
+            boolean before = commits.stream().anyMatch(at -> at <= taggedAt && at > taggedAt - MAX_AGE);
+            if (!replace && gaveUpQuorum && before && commits.stream().anyMatch(at -> at > taggedAt + MAX_AGE)) {
+                throw violated("cluster " + cluster + " replaces one that served");
+            }
+        }
+    }
+
+    /** A restore never ends with older data than a running instance had, unless the operator named it. */
+    final class ARestoreTakesTheNewestData extends Invariant {
+        @Override
+        public void choosesData(Candidate data, DataChoice choice) {
+            DataChoice.Wish wish = choice.wish();
+            boolean wanted = wish.named()
+                    || wish.goesBack()
+                    || wish.acceptsLoss()
+                    || !wish.until().isLatest();
+            DataVersion chosen = data.version();
+            Observation seen = choice.seen();
+            for (SimulatedInstance machine : world.machines()) {
+                DataDisk disk = machine.data;
+                boolean newer = disk != null
+                        && !disk.damaged
+                        && disk.committed != null
+                        && chosen.cluster().equals(Optional.of(disk.cluster))
+                        && disk.committed.state().keys().revision() > chosen.revision();
+                // With --replace, the operator gives up the data of nodes that hang.
+                boolean givenUp = wish.replace() && seen.peers().get(machine.address) instanceof PeerState.Silent;
+                if (newer
+                        && machine.runs()
+                        && !wanted
+                        && !givenUp
+                        && !world.excusedBy.beingOutside(machine)
+                        && !world.excusedBy.movedData(machine)
+                        && !world.excuses(
+                                Excuse.WRITE_DURING_REPLACE, wish.replace() && isRecent(chosen.revision() + 1))
+                        && !world.excuses(
+                                Excuse.LATE_RECOVERY,
+                                world.disturbedSince(world.time.now() - MAX_AGE) && isRecent(chosen.revision() + 1))) {
+                    throw violated("the restore takes " + data + ", although " + machine + " has newer data");
+                }
+            }
+        }
+
+        private boolean isRecent(long revision) {
+            return world.clients.writes.stream()
+                    .flatMap(it -> it.receipt().stream())
+                    .anyMatch(it -> it.revision() == revision
+                            && it.at().plusMillis(MAX_AGE).isAfter(world.time.instant()));
+        }
+    }
+
+    /** The program never gives up data that the quorum needs. */
+    final class NeededDataStays extends Invariant {
+        private final Set<ClusterId> served = new HashSet<>();
+
+        /** Also if every disk that knew it is lost. */
+        private final Map<ClusterId, ClusterState> lastCommitted = new HashMap<>();
+
+        @Override
+        public void committed(SimulatedEtcd leader, Entry entry) {
+            lastCommitted.put(leader.disk.cluster, entry.state());
+        }
+
+        @Override
+        public void ready(SimulatedEtcd process) {
+            served.add(process.disk.cluster);
+        }
+
+        @Override
+        public void released(Program program) {
+            if (world.aws.desired > 0 || !world.plan.has(Step.Kind.SHUT_DOWN)) {
+                boolean calledOff = world.plan.has(Step.Kind.SHUT_DOWN)
+                        && !world.aws.heldFor(AwsModel.REMEMBERED + MAX_AGE, group -> group.desiredCapacity() > 0);
+                check(
+                        program.machine,
+                        program + " lets its instance end",
+                        () -> world.excuses(Excuse.SHUTDOWN_CALLED_OFF, calledOff));
+            }
+        }
+
+        @Override
+        public void expires(SimulatedInstance machine) {
+            long since = world.time.now() - HookModel.TIMEOUT / 2;
+            boolean couldExtend = world.calls.awsIsAccurate()
+                    && !world.calls.awsFailedSince(since)
+                    && machine.periodic().stream()
+                            .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
+            boolean givenUp = world.plan.has(Step.Kind.SHUT_DOWN) && !world.plan.has(Option.SNAPSHOTS);
+            if (world.aws.desired > 0 || !givenUp) {
+                check(
+                        machine,
+                        "the terminate hook of " + machine + " expires",
+                        () -> world.excuses(Excuse.HOOK_NOT_EXTENDED, !couldExtend)
+                                || world.excuses(Excuse.SHUTDOWN_CALLED_OFF, givenUp));
+            }
+        }
+
+        @Override
+        public void setsAside(SimulatedInstance machine) {
+            check(machine, "the data on " + machine + " is set aside", () -> false);
+        }
+
+        private void check(SimulatedInstance machine, String what, BooleanSupplier excused) {
+            DataDisk data = machine.data;
+            if (data == null
+                    || !served.contains(data.cluster)
+                    || machine.holdsCopy()
+                    || servesElsewhere(data)
+                    || world.strays.contains(data.cluster)
+                    || isReplaced(data)) {
+                return;
+            }
+            ClusterState state = world.recovery.newestState(data.cluster).orElse(null);
+            if (state != null
+                    && state.find(data.self).isPresent()
+                    && othersWithData(state, machine) < state.quorum()
+                    && !excused.getAsBoolean()
+                    && !world.excuses(
+                            Excuse.MAJORITY_LOST,
+                            lastCommitted
+                                    .getOrDefault(data.cluster, state)
+                                    .find(data.self)
+                                    .isEmpty())
+                    && !world.excuses(Excuse.ROLLED_BACK_DISK, data.rolledBack)
+                    && !world.excusedBy.movedData(machine)
+                    && !world.excusedBy.unseenDiskFault()) {
+                throw violated(what + " while only " + othersWithData(state, machine) + " of "
+                        + state.voters().size() + " voters have their data elsewhere");
+            }
+        }
+
+        /** Whether the same member serves from another disk whose log is at least as long. */
+        private boolean servesElsewhere(DataDisk data) {
+            return world.etcd
+                    .processesOf(data.self)
+                    .anyMatch(it -> it.ready && it.disk != data && it.disk.lastIndex() >= data.lastIndex());
+        }
+
+        private boolean isReplaced(DataDisk data) {
+            return world.aws.isGivenUp(data.cluster)
+                    || world.aws.isTagged(tag -> tag.restore().isPresent() && !tag.names(data.cluster));
+        }
+    }
+
+    /** Counts the other voters that still have their data. */
+    private int othersWithData(ClusterState state, SimulatedInstance machine) {
+        return state.countVoters(voter ->
+                !hasDataOf(machine, voter) && world.survivingDisks().anyMatch(it -> it.self.equals(voter.id())));
+    }
+
+    private static boolean hasDataOf(SimulatedInstance machine, Member voter) {
+        return !machine.state.terminal() && machine.hasDataOf(voter.id());
+    }
+}

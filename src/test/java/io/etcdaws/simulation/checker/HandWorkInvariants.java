@@ -1,0 +1,155 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.InFlight;
+import io.etcdaws.simulation.program.Program;
+import java.util.List;
+import java.util.Optional;
+
+/** The program leaves a paused group alone, and an operator's mistake does not serve beside the group's cluster. */
+public record HandWorkInvariants(Simulation world) {
+
+    public List<Invariant> all() {
+        return List.of(new PauseIsObeyed(), new NoSecondClusterServes());
+    }
+
+    /** Only what AWS has announced disturbs a member during a pause. */
+    final class PauseIsObeyed extends Invariant {
+
+        @Override
+        public void sent(InFlight flight) {
+            if (flight.change() instanceof MembershipChange.Remove remove
+                    && flight.machine().notice().isEmpty()
+                    && !endangersQuorum(remove.member(), flight)) {
+                check(flight.program(), flight.observedSince(), flight.toString());
+            }
+        }
+
+        /** Whether the member is down while instances leave. */
+        private boolean endangersQuorum(Member member, InFlight flight) {
+            return !world.aws.heldFor(
+                            world.time.now() - flight.observedSince(),
+                            group -> group.expected().equals(group.instances()))
+                    && world.leader().stream()
+                            .noneMatch(leader -> leader.state()
+                                    .hasQuorumOf(voter -> !voter.id().equals(member.id()) && stays(voter, flight)));
+        }
+
+        private boolean stays(Member voter, InFlight flight) {
+            return world.etcd
+                    .processesOf(voter.id())
+                    .anyMatch(it -> world.etcd.healthy(it)
+                            && world.wasExpectedFor(it.machine.id, MAX_AGE)
+                            && world.network.connected(flight.machine().address, it.address()));
+        }
+
+        @Override
+        public void transfers(Program program) {
+            if (program.machine.notice().isEmpty()) {
+                check(program, program.roundBegan, program + " moves the leadership");
+            }
+        }
+
+        @Override
+        public void defragments(Program program, SimulatedEtcd process) {
+            check(program, program.roundBegan, program + " defragments");
+        }
+
+        private void check(Program program, long observedAt, String what) {
+            long now = world.time.now();
+            if (now < world.handWork.pausedUntil
+                    && !world.excuses(Excuse.RECENT_CHANGE, world.handWork.pausedAt >= observedAt - MAX_AGE)
+                    && !world.excuses(
+                            Excuse.PAUSE_ENDS_EARLY, now + program.machine.wallAhead >= world.handWork.pausedUntil)
+                    && !world.excusedBy.pause(program, observedAt)
+                    && !world.excusedBy.lostProbe(program, observedAt)
+                    && !world.excusedBy.wrongAwsAnswer()) {
+                throw violated(what + " during a pause");
+            }
+        }
+    }
+
+    /** While the tagged cluster serves, the data of a stray one does not start, a round stops its etcd, and its data stays. */
+    final class NoSecondClusterServes extends Invariant {
+
+        private long electedAt;
+
+        @Override
+        public void elected(SimulatedEtcd leader) {
+            electedAt = world.time.now();
+        }
+
+        @Override
+        public void launches(SimulatedInstance machine) {
+            Program decider = machine.decider;
+            if (decider != null && isSecond(machine) && !excuses(decider, decider.startedAt)) {
+                throw violated(machine + " starts a second cluster");
+            }
+        }
+
+        @Override
+        public void round(Program program, Round round) {
+            SimulatedEtcd own = program.machine.etcd;
+            if (own != null
+                    && own.serves()
+                    && program.isPeriodic()
+                    && round.observation().isPresent()
+                    && isSecond(program.machine)
+                    && !world.excuses(Excuse.RECENT_CHANGE, own.startedAt >= program.roundBegan - MAX_AGE)
+                    && !excuses(program, program.roundBegan)) {
+                throw violated(program + " lets a second cluster serve");
+            }
+        }
+
+        @Override
+        public void setsAside(SimulatedInstance machine) {
+            if (isSecond(machine) && !world.plan.has(Step.Kind.RESTORE)) {
+                throw violated(machine + " sets the operator's data aside");
+            }
+        }
+
+        private boolean isSecond(SimulatedInstance machine) {
+            return machine.hasData(data -> world.strays.contains(data.cluster)
+                            && data.members().size() == 1
+                            && !world.aws.isGivenUp(data.cluster))
+                    && machine.givenUp.isEmpty()
+                    && taggedLeader().isPresent();
+        }
+
+        private Optional<SimulatedEtcd> taggedLeader() {
+            return world.etcd.processes().stream()
+                    .filter(it -> it.leads()
+                            && world.etcd.healthy(it)
+                            && world.isOfGroup(it)
+                            && world.aws.isTagged(tag -> tag.names(it.disk.cluster)))
+                    .findFirst();
+        }
+
+        private boolean excuses(Program program, long since) {
+            SimulatedEtcd leader = taggedLeader().orElseThrow();
+            return world.excusedBy.unknownDataDirectory()
+                    || world.excusedBy.beingOutside(program.machine)
+                    || world.excuses(
+                            Excuse.RECENT_CHANGE,
+                            electedAt >= since - MAX_AGE
+                                    || !world.aws.wasTaggedFor(
+                                            world.time.now() - since + MAX_AGE, tag -> tag.names(leader.disk.cluster)))
+                    || world.excusedBy.faultSince(since)
+                    || world.excusedBy.pause(program, since)
+                    || world.excusedBy.lostProbe(program, since)
+                    || world.excuses(
+                            Excuse.LOST_PROBE, !world.network.connected(program.machine.address, leader.address()))
+                    || world.excuses(Excuse.AWS_UNREACHABLE, world.calls.awsFailedSince(since))
+                    || world.excuses(
+                            Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
+                            !world.aws.heldFor(MAX_AGE, group -> group.desiredCapacity() > 0))
+                    || world.excusedBy.wrongAwsAnswer();
+        }
+    }
+}

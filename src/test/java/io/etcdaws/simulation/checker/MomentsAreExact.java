@@ -1,0 +1,181 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.backup.restore.RestorePlan;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.simulation.Plan;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.checker.ClientHistory.Done;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.Keys;
+import io.etcdaws.simulation.etcd.MemberFiles;
+import io.etcdaws.simulation.etcd.Question;
+import io.etcdaws.simulation.program.DryRun;
+import io.etcdaws.simulation.program.JobPorts;
+import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.program.RealFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A restore or an undo to any time or revision gives exactly the keys of that moment, or refuses. It checks the data that operators put in
+ * place, and asks for random moments where changes are recorded.
+ */
+public final class MomentsAreExact extends Invariant {
+    private static final long MOST_BETWEEN_QUESTIONS = 60_000;
+
+    /** The program says that its result is this revision. {@code stored} is what the store had by then. */
+    public record Answer(
+            String command, Question question, ClusterId cluster, long revision, String source, StoredDates stored) {
+        public Answer(String command, Question question, Candidate data, StoredDates stored) {
+            this(
+                    command,
+                    question,
+                    data.version().cluster().orElseThrow(),
+                    data.version().revision(),
+                    data.name(),
+                    stored);
+        }
+    }
+
+    private final Simulation world;
+    private final ClientHistory history;
+    private final WrongMoments causes;
+    private final RandomGenerator random;
+    private final Map<ClusterId, Answer> planned = new HashMap<>();
+    private long nextQuestion;
+    private Optional<Instant> recordedSince = Optional.empty();
+
+    public MomentsAreExact(Simulation world) {
+        this.world = world;
+        this.history = new ClientHistory(world.clients.writes);
+        this.causes = new WrongMoments(world);
+        this.random = new SplittableRandom(~world.plan.seed());
+        this.nextQuestion = 20_000 + random.nextLong(MOST_BETWEEN_QUESTIONS / 2);
+    }
+
+    /** A time or a revision since the first write. */
+    public Moment draw(RandomGenerator from) {
+        List<Done> done = history.acknowledged().toList();
+        if (done.isEmpty()) {
+            return Moment.LATEST;
+        }
+        Done write = done.get(from.nextInt(done.size()));
+        long since = Duration.between(done.get(0).at(), world.time.instant()).toMillis();
+        return from.nextInt(3) == 0
+                ? Moment.atRevision(write.revision())
+                : Moment.at(world.time.instant().minusMillis(from.nextLong(since + 1)));
+    }
+
+    @Override
+    public void observed(Program program, Observation seen) {
+        if (!world.plan.has(Plan.Option.RECORDING) || world.time.now() < nextQuestion || !program.isPeriodic()) {
+            return;
+        }
+        // Long schedules mostly wait, so the questions become rarer.
+        nextQuestion = world.time.now() + random.nextLong(Math.max(MOST_BETWEEN_QUESTIONS, world.time.now()));
+        Moment moment = draw(random);
+        if (!moment.isLatest() && seen.tag().flatMap(ClusterTag::restore).isEmpty()) {
+            new DryRun(world, program.machine, seen, moment).start();
+        }
+    }
+
+    /** A restore that an operator runs has made its data. */
+    public void planned(Question question, RestorePlan.Begin plan) throws IOException {
+        ClusterId restored = MemberFiles.in(plan.directory()).restoredState().cluster();
+        if (plan.data().version().cluster().isPresent()) {
+            planned.put(restored, new Answer("restore, put in place", question, plan.data(), StoredDates.of(world)));
+        }
+    }
+
+    public void placed(DataDisk data) {
+        Keys keys = Objects.requireNonNull(data.committed).state().keys();
+        Optional.ofNullable(planned.get(data.cluster))
+                .ifPresent(answer -> check(answer, new DatabaseImage(keys, data.wrongValues)));
+        history.restored(data.cluster, keys, world.time.instant());
+    }
+
+    public void refused(String command, Moment moment, String why) {
+        world.note(
+                "checker",
+                command
+                        + moment.asOption()
+                        + (isOutside(moment) ? " is outside the backup: " : " refuses: ")
+                        + RealFiles.withoutRandomNames(why));
+        count(command, isOutside(moment) ? MomentCounts.Outcome.OUTSIDE : MomentCounts.Outcome.REFUSED);
+    }
+
+    public void recordingBegins() {
+        recordedSince = recordedSince.or(() -> Optional.of(world.time.instant()));
+    }
+
+    /** Whether the moment is before the group's first recording, or older than the retention. */
+    private boolean isOutside(Moment moment) {
+        Instant time = moment.time()
+                .orElseGet(() -> history.acknowledged()
+                        .filter(it -> it.revision() == moment.revision().orElseThrow())
+                        .map(Done::at)
+                        .max(Instant::compareTo)
+                        .orElseThrow());
+        return time.isBefore(recordedSince.orElse(Instant.MAX))
+                || time.plus(JobPorts.RETENTION).isBefore(world.time.instant());
+    }
+
+    public void check(Answer answer, DatabaseImage result) {
+        String gives = answer.command + answer.question.moment().asOption() + " gives revision " + answer.revision
+                + " of cluster " + answer.cluster;
+        world.note("checker", gives);
+        List<Mistake> mistakes = mistakesOf(answer, result);
+        for (Mistake mistake : mistakes) {
+            world.note("checker", "wrong: " + gives + ", but " + mistake.what);
+            if (!world.excuses(Excuse.REVISIONS_REUSED, history.wentBack(answer.cluster))
+                    && !mistake.excused.getAsBoolean()) {
+                world.fail(violated(gives + ", but " + mistake.what));
+                return;
+            }
+        }
+        count(answer.command, mistakes.isEmpty() ? MomentCounts.Outcome.EXACT : MomentCounts.Outcome.EXCUSED);
+    }
+
+    private record Mistake(String what, BooleanSupplier excused) {}
+
+    private List<Mistake> mistakesOf(Answer answer, DatabaseImage result) {
+        List<Mistake> found = new ArrayList<>();
+        Moment moment = answer.question.moment();
+        Map<String, String> values = result.keys().values();
+        history.wrongKey(answer.cluster, moment.revision().orElse(answer.revision), values)
+                .ifPresent(key -> found.add(new Mistake(key + " is wrong in " + values, () -> false)));
+        if (moment.revision().orElse(answer.revision) != answer.revision) {
+            found.add(new Mistake("that is another revision", () -> false));
+        }
+        if (result.wrongValues() != 0) {
+            found.add(new Mistake("it has a member's wrong values", () -> causes.excuseWrongValues(answer)));
+        }
+        moment.time().ifPresent(time -> {
+            history.missing(answer.cluster, answer.revision, time)
+                    .ifPresent(write -> found.add(
+                            new Mistake("it lacks " + write, () -> causes.excuseMissing(answer, write, time))));
+            history.surplus(answer.cluster, answer.revision, time)
+                    .ifPresent(write -> found.add(new Mistake("it has " + write, causes::excuseSurplus)));
+        });
+        return found;
+    }
+
+    private void count(String command, MomentCounts.Outcome outcome) {
+        world.coverage.moments.count(command, world.plan.steps().isEmpty(), outcome);
+    }
+}

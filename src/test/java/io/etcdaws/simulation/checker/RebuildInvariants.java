@@ -1,0 +1,206 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.simulation.BadData;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.ClusterState;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.InFlight;
+import io.etcdaws.simulation.program.Program;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** A node only gives up its member if the data is bad, and the cluster can spare it. */
+public record RebuildInvariants(Simulation world) {
+    public List<Invariant> all() {
+        return List.of(
+                new GoodDataIsNeverGivenUp(),
+                new RebuildLeavesASafeRest(),
+                new RebuildsAreLimited(),
+                new NoCopyOfDisputedDataVotes(),
+                new StoppedMemberStays());
+    }
+
+    /** Whether a node that stays in the group removes the member whose data it has. */
+    private static boolean isRebuild(InFlight flight) {
+        return flight.change() instanceof Remove remove
+                && flight.machine().hasDataOf(remove.member().id())
+                && flight.machine().rebuilt.contains(remove.member().id())
+                && !(flight.program().isPeriodic() && flight.machine().notice().isPresent());
+    }
+
+    /** A rebuild never removes a member with good data, and so never sets that data aside. */
+    final class GoodDataIsNeverGivenUp extends Invariant {
+        /** For each member, those that had wrong values before it first compared its data. */
+        private final Map<MemberId, Set<MemberId>> wrongBefore = new HashMap<>();
+
+        /** The members for which those have become a majority. */
+        private final Set<MemberId> unwarned = new HashSet<>();
+
+        @Override
+        public void committed(SimulatedEtcd leader, Entry entry) {
+            noteWrongMajority(leader.disk.wrongValues, entry.state());
+        }
+
+        @Override
+        public void ready(SimulatedEtcd process) {
+            world.survivingDisks().forEach(disk -> noteWrongMajority(disk.wrongValues, process.state()));
+        }
+
+        /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */
+        private void noteWrongMajority(int wrong, ClusterState state) {
+            if (wrong == 0) {
+                return;
+            }
+            List<MemberId> holders = world.survivingDisks()
+                    .filter(disk -> disk.wrongValues == wrong)
+                    .map(disk -> disk.self)
+                    .toList();
+            for (SimulatedInstance machine : world.machines()) {
+                DataDisk data = machine.data;
+                if (data != null
+                        && machine.witnesses
+                                .filter(it -> it.of().member().equals(data.self))
+                                .isEmpty()) {
+                    wrongBefore
+                            .computeIfAbsent(data.self, any -> new HashSet<>())
+                            .addAll(holders);
+                }
+            }
+            wrongBefore.forEach((member, early) -> {
+                if (state.hasQuorumOf(voter -> holders.contains(voter.id()) && early.contains(voter.id()))) {
+                    unwarned.add(member);
+                }
+            });
+        }
+
+        @Override
+        public void sent(InFlight flight) {
+            if (isRebuild(flight)
+                    && !flight.machine().hasData(data -> BadData.isBad(data) || data.lacksAcknowledgedEntries())
+                    && !world.excuses(
+                            Excuse.WRONG_MAJORITY, flight.machine().hasData(data -> unwarned.contains(data.self)))) {
+                throw violated(flight + " gives up good data");
+            }
+        }
+    }
+
+    /** After a rebuild has removed a voter, at least two are left. All of them run, or a majority of the old voters if the removed one could not. */
+    final class RebuildLeavesASafeRest extends Invariant {
+        private final Set<InFlight> rebuilds = new HashSet<>();
+        private final Set<InFlight> ofUnusableData = new HashSet<>();
+
+        @Override
+        public void sent(InFlight flight) {
+            if (isRebuild(flight)) {
+                rebuilds.add(flight);
+            }
+            if (flight.machine().hasData(data -> data.damaged || data.lacksAcknowledgedEntries())) {
+                ofUnusableData.add(flight);
+            }
+        }
+
+        @Override
+        public void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
+            if (!rebuilds.contains(flight)) {
+                return;
+            }
+            int voters = entry.state().voters().size();
+            int running = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
+            int needed = ofUnusableData.contains(flight) ? (voters + 1) / 2 + 1 : voters;
+            if ((voters < 2 || running < needed) && !world.excusedBy.faultSince(flight.blindSince())) {
+                throw violated(flight + " left " + running + " running of " + voters + " voters");
+            }
+        }
+    }
+
+    /** A node does not take data that its operator has moved for a moment as lost. */
+    final class StoppedMemberStays extends Invariant {
+        @Override
+        public void sent(InFlight flight) {
+            if (flight.change() instanceof Remove remove
+                    && flight.machine().notice().isEmpty()
+                    && !flight.machine().isLeaving()
+                    && !isRebuild(flight)
+                    && flight.machine()
+                            .hasData(data -> data.movedAway
+                                    && data.self.equals(remove.member().id()))
+                    && !world.excuses(Excuse.START_WITHOUT_ONCE, !world.plan.decidesStarts())) {
+                throw violated(flight + " gives up a member whose etcd the operator has stopped");
+            }
+        }
+    }
+
+    /** Wrong values that have no majority get no further vote while a voter with other data runs. */
+    final class NoCopyOfDisputedDataVotes extends Invariant {
+        @Override
+        public void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
+            int wrong = flight.change() instanceof MembershipChange.Promote promote
+                    ? world.etcd
+                            .processesOf(promote.member().id())
+                            .mapToInt(it -> it.disk.wrongValues)
+                            .max()
+                            .orElse(0)
+                    : leader.disk.wrongValues;
+            ClusterState before = Objects.requireNonNull(entry.before()).state();
+            int voters = before.voters().size();
+            if (wrong == 0
+                    || voters == 1
+                    || entry.state().voters().size() <= voters
+                    || count(before, it -> it.disk.wrongValues == wrong) >= before.quorum()
+                    || count(before, it -> it.disk.wrongValues != wrong) == 0) {
+                return;
+            }
+            Program program = flight.program();
+            if (!world.excuses(
+                            Excuse.DISPUTED_VOTE_NEEDED,
+                            count(before, it -> world.wasExpectedFor(it.machine.id, MAX_AGE)) < before.quorum())
+                    && !world.excusedBy.faultSince(program.comparedAt - MAX_AGE)
+                    && !world.excuses(
+                            Excuse.LOST_PROBE,
+                            program.maintenanceFailedAt >= program.comparedAt
+                                    || count(
+                                                    before,
+                                                    it -> !world.network.connected(
+                                                            flight.machine().address, it.address()))
+                                            > 0)
+                    && !world.excusedBy.lostProbe(program, program.comparedAt - MAX_AGE)) {
+                throw violated(flight + " gives a vote to a copy of disputed data");
+            }
+        }
+
+        private int count(ClusterState state, Predicate<SimulatedEtcd> which) {
+            return state.countVoters(voter -> world.etcd
+                    .processesOf(voter.id())
+                    .filter(world.etcd::healthy)
+                    .anyMatch(which));
+        }
+    }
+
+    /** A bad disk causes no endless loop. */
+    static final class RebuildsAreLimited extends Invariant {
+        private final Map<SimulatedInstance, Set<MemberId>> rebuilt = new HashMap<>();
+
+        @Override
+        public void sent(InFlight flight) {
+            if (isRebuild(flight)) {
+                Set<MemberId> members = rebuilt.computeIfAbsent(flight.machine(), first -> new HashSet<>());
+                flight.change().changedMember().ifPresent(members::add);
+                if (members.size() > 2) {
+                    throw violated(flight + " is the third rebuild of this node");
+                }
+            }
+        }
+    }
+}

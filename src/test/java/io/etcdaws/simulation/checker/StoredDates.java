@@ -1,0 +1,85 @@
+package io.etcdaws.simulation.checker;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.simulation.Simulation;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+
+/** The times that the store gives to revisions. It reads the formats of docs/formats.md by itself, and is only asked for the cause of a wrong result. */
+public record StoredDates(Map<String, byte[]> files) {
+    record Saved(long revision, Instant at) {}
+
+    public static StoredDates of(Simulation world) {
+        return new StoredDates(new TreeMap<>(world.store.files));
+    }
+
+    private Stream<Map.Entry<String, byte[]>> of(ClusterId cluster) {
+        return files.entrySet().stream().filter(it -> it.getKey().contains("/" + cluster + "/"));
+    }
+
+    Stream<Saved> snapshots(ClusterId cluster) {
+        return of(cluster).filter(it -> it.getKey().endsWith(".json")).map(it -> {
+            JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
+                    .getAsJsonObject();
+            return new Saved(
+                    description.get("revision").getAsLong(),
+                    Instant.parse(description.get("takenAt").getAsString()));
+        });
+    }
+
+    boolean isSuspect(String snapshot) {
+        return files.entrySet().stream()
+                .anyMatch(it -> it.getKey().endsWith(snapshot.replace("/", "/suspect-") + ".txt")
+                        || (it.getKey().endsWith(snapshot + ".json")
+                                && new String(it.getValue(), StandardCharsets.UTF_8).contains("suspect")));
+    }
+
+    Stream<ChangeFile> names(ClusterId cluster) {
+        return of(cluster)
+                .flatMap(it ->
+                        ChangeFile.parse(it.getKey().substring(it.getKey().lastIndexOf('/') + 1)).stream());
+    }
+
+    /** A revision is there twice if two nodes have recorded it. */
+    Stream<Saved> changes(ClusterId cluster) {
+        return of(cluster)
+                .filter(it -> it.getKey().endsWith(".changes") && !it.getKey().contains("/suspect-"))
+                .flatMap(it -> revisionsIn(it.getValue()).stream());
+    }
+
+    private static List<Saved> revisionsIn(byte[] file) {
+        try (DataInputStream in = new DataInputStream(new GZIPInputStream(new ByteArrayInputStream(file)))) {
+            List<Saved> revisions = new ArrayList<>();
+            in.skipNBytes("etcd-aws changes 1\n".length() + Long.BYTES);
+            for (int kind = in.readByte(); kind != 'E'; kind = in.readByte()) {
+                switch (kind) {
+                    case 'R' -> revisions.add(new Saved(in.readLong(), Instant.ofEpochMilli(in.readLong())));
+                    case 'P' -> {
+                        in.skipNBytes(2L * Long.BYTES);
+                        in.skipNBytes(in.readInt());
+                        in.skipNBytes(in.readInt());
+                    }
+                    case 'D' -> in.skipNBytes(in.readInt());
+                    case 'H' -> in.skipNBytes(3L * Long.BYTES);
+                    default -> throw new IOException("unknown record " + kind);
+                }
+            }
+            return revisions;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

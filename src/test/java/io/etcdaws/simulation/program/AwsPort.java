@@ -1,0 +1,183 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsFailures;
+import io.etcdaws.platform.aws.GroupActions;
+import io.etcdaws.platform.aws.GroupSource;
+import io.etcdaws.platform.aws.InstanceMetadata;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.AwsModel;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
+record AwsPort(Simulation world, Program program) implements GroupSource, GroupActions, InstanceMetadata {
+    private static final String DESCRIBE = "autoscaling:DescribeAutoScalingGroups";
+
+    @Override
+    public CompletionStage<Node> node() {
+        return call("metadata", () -> program.machine.node(), false);
+    }
+
+    @Override
+    public CompletionStage<Optional<Notice>> notice() {
+        return call("metadata", () -> program.machine.notice(), false);
+    }
+
+    @Override
+    public CompletionStage<Group> scan(Node node) {
+        return call(
+                DESCRIBE,
+                () -> {
+                    Group told = see(node);
+                    program.listedByAws = Set.copyOf(told.instanceIds());
+                    return told;
+                },
+                true);
+    }
+
+    @Override
+    public CompletionStage<Group> glance(Node node) {
+        return call(DESCRIBE, () -> see(node).withInstances(List.of()), true);
+    }
+
+    private Group see(Node node) {
+        Group told = told();
+        SimulatedInstance self = program.machine;
+        if (told.find(node.id()).isEmpty() && self.isWarm()) {
+            Instance warm = AwsModel.instance(self, Optional.of(new LifecycleState(self.lifecycle)));
+            return told.withInstances(
+                    Stream.concat(told.instances().stream(), Stream.of(warm)).toList());
+        }
+        if (told.find(node.id()).isEmpty()) {
+            throw AwsFailures.of(Kind.NOT_IN_GROUP, node.id() + " is in no auto scaling group");
+        }
+        return told;
+    }
+
+    private Group told() {
+        return world.calls.report(world.aws.group(world.calls.awsAge()));
+    }
+
+    @Override
+    public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
+        return call(DESCRIBE, () -> Optional.of(told()).filter(told -> isSame(told, known, node)), true);
+    }
+
+    private static boolean isSame(Group told, Group known, Node node) {
+        return told.instanceIds().equals(known.instanceIds())
+                && told.find(node.id()).isPresent()
+                && known.instances().stream().allMatch(instance -> instance.state() == InstanceState.RUNNING);
+    }
+
+    @Override
+    public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+        return call("ec2:DescribeInstances", () -> find(ids, addresses), true);
+    }
+
+    private Instances find(Set<InstanceId> ids, Set<Address> addresses) {
+        Map<InstanceId, Instance> byId = new HashMap<>();
+        for (InstanceId id : new TreeSet<>(ids)) {
+            byId.put(id, world.aws.machine(id).map(this::describe).orElseGet(() -> Instance.notFound(id)));
+        }
+        Map<Address, Instance> byAddress = new HashMap<>();
+        for (Address address : new TreeSet<>(addresses)) {
+            world.aws.machineAt(address).map(this::describe).ifPresent(found -> byAddress.put(address, found));
+        }
+        return new Instances(byId, byAddress);
+    }
+
+    /** EC2 may forget terminated instances. While it lags, it may also miss existing ones. */
+    private Instance describe(SimulatedInstance machine) {
+        boolean forgotten = machine.state == InstanceState.TERMINATED && world.plan.has(Option.EC2_FORGETS);
+        boolean missed = world.calls.awsLag > 0 && world.random.nextInt(100) < 5;
+        return forgotten || missed ? Instance.notFound(machine.id) : AwsModel.instance(machine, Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<String> record(Node node, String group, String tag) {
+        return act(() -> {
+            if (world.calls.tagRefused) {
+                throw AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
+            }
+            world.note(node.id().value(), "tagged the group");
+            world.aws.tag(tag);
+            return "the tag is " + tag;
+        });
+    }
+
+    @Override
+    public CompletionStage<String> setTag(Node node, String group, String key, String value) {
+        return act(() -> {
+            world.aws.setTag(key, value);
+            return value;
+        });
+    }
+
+    @Override
+    public CompletionStage<String> complete(Node node, String group, Transition transition) {
+        if (transition == Transition.TERMINATING) {
+            world.each(invariant -> invariant.released(program));
+        }
+        return act(
+                () -> world.hooks.complete(program.machine, transition) ? "the group goes on" : "it waits for nothing");
+    }
+
+    @Override
+    public CompletionStage<String> hold(Node node, String group, Transition transition) {
+        return act(() ->
+                world.hooks.extend(program.machine, transition) ? "the group waits longer" : "it waits for nothing");
+    }
+
+    @Override
+    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+        return call("autoscaling:DescribeLifecycleHooks", () -> world.plan.has(Option.HOOKS), true);
+    }
+
+    private CompletionStage<String> act(Supplier<String> action) {
+        return call("autoscaling:CompleteLifecycleAction", action, true);
+    }
+
+    private <T> CompletionStage<T> call(String action, Supplier<T> question, boolean overNetwork) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        if (!program.countCall()) {
+            return answer;
+        }
+        long there = overNetwork ? world.calls.awsLatency() : 2;
+        long back = overNetwork ? world.calls.awsLatency() : 2;
+        boolean fails = overNetwork && world.calls.awsFails();
+        world.time.after(there, () -> {
+            try {
+                T value = question.get();
+                if (fails) {
+                    throw AwsFailures.passing(action);
+                }
+                program.deliverAfter(back, () -> answer.complete(value));
+            } catch (AwsFailure failure) {
+                program.deliverAfter(back, () -> answer.completeExceptionally(failure));
+            }
+        });
+        program.countCall();
+        return answer;
+    }
+}

@@ -1,0 +1,198 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.membership.peersfile.PeersFile;
+import io.etcdaws.membership.round.LocalFiles;
+import io.etcdaws.membership.rules.Damage;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedData;
+import io.etcdaws.model.Trial;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.StartFaults;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.DataDisk;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Connects one copy of the program to its machine's disk. */
+record DiskPort(Simulation world, Program program) implements PeersFile, LocalFiles {
+    private static final long EARLY = 60_000;
+
+    @Override
+    public boolean write(String text) throws IOException {
+        SimulatedInstance machine = program.machine;
+        if (!program.countCall() || machine.fileUnwritable) {
+            throw new IOException("the disk is full");
+        }
+        if (text.equals(machine.peersFile)) {
+            return false;
+        }
+        machine.peersFile = text;
+        world.note(machine.id.value(), "writes " + text.replace("\n", " | "));
+        world.each(invariant -> invariant.wrote(program, text));
+        if (!world.plan.decidesStarts()) {
+            world.startEtcdLater(machine);
+        }
+        program.countCall();
+        return true;
+    }
+
+    @Override
+    public void checkWritable() throws IOException {
+        program.countCall();
+        if (program.machine.fileUnwritable) {
+            throw new IOException("the disk is full");
+        }
+    }
+
+    @Override
+    public Optional<String> content() {
+        return Optional.ofNullable(program.machine.peersFile);
+    }
+
+    @Override
+    public Contents read() {
+        return inspect();
+    }
+
+    @Override
+    public Contents inspect() {
+        program.countCall();
+        SimulatedInstance machine = program.machine;
+
+        Optional<InstanceId> hardware = world.plan.seed() % 2 == 0 ? Optional.of(machine.id) : Optional.empty();
+        boolean fits = content().filter(program::fitsSettings).isPresent();
+        return new Contents(
+                data(machine),
+                content(),
+                fits,
+                hardware,
+                justStarted(),
+                Optional.empty(),
+                world.handWork.configFileOf(machine));
+    }
+
+    private DataDirectory data(SimulatedInstance machine) {
+        DataDisk disk = machine.data;
+        if (!world.plan.dataSeen()) {
+            return DataDirectory.UNKNOWN;
+        }
+        if (disk == null || disk.movedAway) {
+            return DataDirectory.EMPTY;
+        }
+        DataDirectory data = DataDirectory.of(disk.self, disk.cluster);
+        return disk.writtenOn == null ? data : data.writtenOn(disk.writtenOn);
+    }
+
+    @Override
+    public boolean hasShortLog() {
+        return stopped().filter(StoppedData::hasShortLog).isPresent();
+    }
+
+    private Optional<StoppedData> stopped() {
+        return Optional.ofNullable(program.machine.data)
+                .filter(data -> world.plan.dataSeen() && program.machine.etcd == null && !data.movedAway)
+                .map(data -> new StoppedData(
+                        new Identity(data.self, data.cluster),
+                        data.lastIndex(),
+                        data.applied == null ? 0 : data.applied.index(),
+                        world.plan.seed() % 2 == 0 ? world.plan.version().text : "",
+                        false));
+    }
+
+    private boolean justStarted() {
+        return world.time.now() - program.machine.allowedAt < EARLY;
+    }
+
+    @Override
+    public void tryData() {
+        SimulatedInstance machine = program.machine;
+        machine.trial = stopped()
+                .filter(data -> justStarted() && machine.startedWith == machine.data)
+                .map(data -> new StartFaults(world).trial(machine, data));
+    }
+
+    @Override
+    public Examination examine() {
+        SimulatedInstance machine = program.machine;
+        Optional<Trial> trial =
+                stopped().filter(data -> machine.startedWith == machine.data).flatMap(data -> machine.trial);
+        // Only periodic mode may read the journal.
+        Optional<String> error =
+                machine.etcdError.filter(it -> program.isPeriodic() && machine.etcd == null && justStarted());
+        long rebuilds = machine.rebuilt.stream()
+                .filter(member -> !machine.hasDataOf(member))
+                .count();
+        return new Examination(
+                stopped().flatMap(data -> Damage.find(data, trial, error)),
+                error,
+                (int) rebuilds,
+                machine.fileUnwritable ? 0 : Long.MAX_VALUE,
+                hasShortLog(),
+                trial,
+                machine.allowedAt >= machine.bootedAt);
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) throws IOException {
+        if (!program.countCall() || program.machine.fileUnwritable) {
+            throw new IOException("the disk is full");
+        }
+        program.machine.rebuilt.add(member);
+    }
+
+    @Override
+    public boolean tryLock() {
+        SimulatedInstance machine = program.machine;
+        if (machine.lockedBy == null && !machine.lockedByRestore && program.alive()) {
+            machine.lockedBy = program;
+        }
+        return machine.lockedBy == program;
+    }
+
+    @Override
+    public void unlock() {
+        program.unlock();
+    }
+
+    @Override
+    public void claim(InstanceId instance) {
+        DataDisk disk = program.machine.data;
+        if (disk != null && program.countCall()) {
+            disk.writtenOn = instance;
+        }
+    }
+
+    @Override
+    public void allowStart() {
+        SimulatedInstance machine = program.machine;
+        machine.allowedAt = world.time.now();
+        if (machine.etcd == null && machine.startedWith != machine.data) {
+            machine.startedWith = machine.data;
+            machine.trial = Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean endEtcd() {
+        if (program.countCall()) {
+            world.endEtcd(program.machine);
+        }
+        return program.machine.etcd == null;
+    }
+
+    @Override
+    public String setAside() throws IOException {
+        if (program.machine.etcd != null || !program.countCall()) {
+            throw new IOException("an etcd has it open");
+        }
+        world.note(program.machine.id.value(), "sets the old data aside");
+        world.each(invariant -> invariant.setsAside(program.machine));
+        Optional.ofNullable(program.machine.data).ifPresent(program.machine.setAside::add);
+        program.machine.data = null;
+        return "member.old";
+    }
+}

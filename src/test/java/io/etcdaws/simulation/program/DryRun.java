@@ -1,0 +1,119 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestorePlan;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.undo.Prefix;
+import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.backup.undo.Backup;
+import io.etcdaws.backup.undo.Difference;
+import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.checker.ClientHistory;
+import io.etcdaws.simulation.checker.MomentsAreExact;
+import io.etcdaws.simulation.checker.StoredDates;
+import io.etcdaws.simulation.etcd.ClusterState;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.KeysCopy;
+import io.etcdaws.simulation.etcd.MemberFiles;
+import io.etcdaws.simulation.etcd.Question;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.time.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks the real restore and the real undo for a moment. It reads the store without faults, and changes nothing in the group. */
+public final class DryRun extends SimulatedSite {
+    static final String RESTORE = "restore";
+    static final String UNDO = "undo";
+    private static final Selection KEYS =
+            new Selection(Optional.empty(), List.of(Prefix.parse(ClientHistory.PREFIX)), List.of());
+
+    private final Observation seen;
+    private final Moment moment;
+
+    public DryRun(Simulation world, SimulatedInstance machine, Observation seen, Moment moment) {
+        super(world, machine);
+        this.seen = seen;
+        this.moment = moment;
+    }
+
+    public void start() {
+        world.startCommand(new VirtualTime.Stoppable(), () -> {
+            Path directory = world.files.newDirectory();
+            askRestore(directory);
+            Optional<SimulatedEtcd> leader = world.leader()
+                    .filter(world::isOfGroup)
+                    .filter(it -> world.api.confirmed(it).isPresent());
+            if (leader.isPresent()) {
+                askUndo(directory, leader.get().state());
+            }
+            return this;
+        });
+    }
+
+    private void askRestore(Path directory) throws IOException {
+        Question question = new Question(world, moment);
+        try (Restore restore = restore(
+                directory,
+                new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()),
+                request(Restore.Request.LATEST, moment, true, false))) {
+            RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
+
+            world.moments.check(
+                    new MomentsAreExact.Answer(RESTORE, question, plan.data(), StoredDates.of(world)),
+                    MemberFiles.in(plan.directory()).read());
+        } catch (CommandFailed e) {
+            world.moments.refused(RESTORE, moment, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The undo writes to a copy of the keys. Every other copy is compacted, so that the past must come from the backup. */
+    private void askUndo(Path directory, ClusterState state) throws IOException {
+        long present = state.keys().revision();
+        if (moment.revision().orElse(0) > present) {
+            return;
+        }
+        Question question = new Question(world, moment);
+        KeysCopy etcd = new KeysCopy(present % 2 == 0 ? state.keys().compact(present) : state.keys());
+        Optional<Backup> backup = snapshots(seen).map(it -> new Backup(it, state.cluster()));
+        try (Scratch scratch = new Scratch(directory)) {
+            long revision = moment.time().isPresent()
+                    ? backup.orElseThrow()
+                            .revisionAt(moment.time().get(), now(), present, Dating.FOR_THE_RECORDER, line -> {})
+                    : moment.revision().orElseThrow();
+            Difference difference = Difference.find(
+                    new Difference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});
+            new Undo(etcd, line -> {}).apply(difference);
+            world.moments.check(
+                    new MomentsAreExact.Answer(
+                            UNDO, question, state.cluster(), revision, difference.source(), StoredDates.of(world)),
+                    new DatabaseImage(etcd.keys, 0));
+        } catch (CommandFailed | EtcdException e) {
+            world.moments.refused(UNDO, moment, String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public Observation observe() {
+        return seen;
+    }
+
+    @Override
+    SnapshotStore store() {
+        return world.store.direct();
+    }
+
+    @Override
+    void pass(long millis) {}
+}

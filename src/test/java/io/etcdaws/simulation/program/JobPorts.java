@@ -1,0 +1,181 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.round.LastSnapshots;
+import io.etcdaws.membership.round.Reconciler;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Witnesses;
+import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.config.ReconcileSettings;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.MonotonicClock;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.startup.wiring.Jobs;
+import io.etcdaws.startup.wiring.PeriodicMode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** The real periodic mode and jobs of one copy of the program, connected to the models. */
+public final class JobPorts implements OwnDisk, WitnessStore, Jobs.Reports {
+    public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
+    public static final Duration RETENTION = Duration.ofSeconds(60);
+
+    private static final Settings DEFAULTS = Settings.load(Defaults.PERIODIC_MODE, Map.of());
+    private static final Defaults<Settings> SETTINGS =
+            Defaults.of(DEFAULTS).with("reconcile", Program.settings(ReconcileSettings.Mode.PERIODIC));
+
+    final Jobs jobs = new Jobs();
+    final OpenConditions conditions = new OpenConditions();
+
+    private final Simulation world;
+    private final Program program;
+    private final MonotonicClock clock;
+    private Optional<LastSnapshots.Saver> saver = Optional.empty();
+    private int loads;
+
+    JobPorts(Simulation world, Program program, MonotonicClock clock) {
+        this.world = world;
+        this.program = program;
+        this.clock = clock;
+        conditions.listen((begun, ended) -> conditionsChanged(begun));
+    }
+
+    Behavior<PeriodicMode.Command> periodicMode(
+            Function<CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler,
+            CompletableFuture<RunResult> result) {
+        return Behaviors.setup(context -> PeriodicMode.create(
+                new PeriodicMode.Parts(
+                        Optional.empty(),
+                        this::load,
+                        (settings, outcome) -> {
+                            Jobs.Parts parts = parts(settings);
+                            jobs.configure(context, parts);
+                            saver = jobs.lastSnapshots(parts);
+                            return reconciler.apply(outcome);
+                        },
+                        jobs::stop,
+                        problem -> problem.ifPresent(this::broke),
+                        Runnable::run),
+                load(),
+                result));
+    }
+
+    /** Each time, a setting has changed. On some nodes it is one of the backup, whose jobs then begin anew. */
+    private Settings load() {
+        loads++;
+        Optional<URI> location = Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Option.SNAPSHOTS));
+        Optional<Duration> recording = DEFAULTS.changes().interval().filter(it -> world.plan.has(Option.RECORDING));
+        // Another endpoint makes the jobs forget what they know about the store.
+        URI endpoint = URI.create("https://store-" + loads * (program.startedAt % 2));
+        return SETTINGS.with("compareIntervalPerGigabyte", Duration.ofHours(loads))
+                .with("snapshots", new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.of(endpoint)))
+                .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
+                .build();
+    }
+
+    private Jobs.Parts parts(Settings settings) {
+        return new Jobs.Parts(
+                settings,
+                new MaintenancePort(world, program),
+                new BackupStore(seen -> world.store.portOf(program)),
+                this::drill,
+                this,
+                this,
+                clock,
+                conditions,
+                this);
+    }
+
+    Optional<LastSnapshots.Saver> lastSnapshots() {
+        return saver.map(real -> seen -> real.save(seen).whenComplete((saved, failure) -> {
+            if (failure == null) {
+                world.note(program.machine.id.value(), saved);
+                world.store.hasLastSnapshot = true;
+            } else if (program.alive() && !(failure instanceof IOException || failure instanceof EtcdException)) {
+                broke("the last snapshot: " + failure);
+            }
+        }));
+    }
+
+    /** Whether the comparisons have shown a difference, and leave it to an operator. */
+    public boolean isUndecided() {
+        return jobs.agreement().verdict() == Agreement.Verdict.UNKNOWN
+                && conditions.all().stream().anyMatch(it -> it.kind() == Condition.Kind.DATA_DIFFERS);
+    }
+
+    private void conditionsChanged(List<Condition> begun) {
+        if (program.alive()) {
+            begun.forEach(it -> world.note(program.machine.id.value(), "reports: " + it.message()));
+            conditions.all().stream()
+                    .map(Condition::message)
+                    .filter(it -> it.contains("unexpected error"))
+                    .forEach(this::broke);
+        }
+    }
+
+    private void broke(String how) {
+        world.fail(new Violation("NoJobBreaks", program + ": " + how));
+    }
+
+    /** Stands in for etcdutl and a scratch etcd. */
+    private String drill(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException {
+        try (InputStream data = snapshots.open(snapshot)) {
+            return seen.self().id() + " restored revision "
+                    + DatabaseImage.of(data.readAllBytes()).keys().revision();
+        }
+    }
+
+    @Override
+    public void tried(Observation seen, Intervention intervention, ChangeOutcome outcome) {
+        world.note(program.machine.id.value(), "tried to " + intervention.text());
+        world.coverage.acted("intervened by the rule " + intervention.reason().rule());
+    }
+
+    @Override
+    public OptionalLong freeBytes() {
+        return OptionalLong.of(program.machine.shortOfRoom ? 0 : MaintenancePort.QUOTA);
+    }
+
+    @Override
+    public List<Path> unfinishedCopies() {
+        return List.of();
+    }
+
+    @Override
+    public Optional<Witnesses> read() {
+        return program.machine.witnesses;
+    }
+
+    @Override
+    public void write(Witnesses witnesses) throws IOException {
+        if (!program.alive() || program.machine.fileUnwritable) {
+            throw new IOException("the file cannot be written");
+        }
+        program.machine.witnesses = Optional.of(witnesses);
+    }
+}

@@ -1,0 +1,399 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.Samples;
+import io.etcdaws.membership.change.MembershipChanger;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.observe.GroupScanner;
+import io.etcdaws.membership.observe.MetadataReader;
+import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.observe.PeerProber;
+import io.etcdaws.membership.peersfile.PeersFileWriter;
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.round.Observer;
+import io.etcdaws.membership.round.Reconciler;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsSettings;
+import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.config.ReconcileSettings;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import io.etcdaws.platform.etcd.ElapsedTime;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import io.etcdaws.platform.os.MonotonicClock;
+import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.simulation.Guard;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.time.VirtualTime;
+import io.etcdaws.startup.wiring.PeriodicMode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One running copy of the program, assembled as in {@code assembly.Assembly} but with simulated HTTP and disk. After a crash
+ * it receives nothing, but the requests it has sent are still delivered.
+ */
+public final class Program {
+    public static final Duration INTERVAL = Duration.ofSeconds(30);
+    public static final Duration TAKE_OVER_AFTER = INTERVAL.multipliedBy(3);
+    static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration REMOVE_AFTER = Duration.ofSeconds(20);
+    public static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(90);
+    static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(40);
+
+    private static final PeersFileSettings FILE_SETTINGS = Defaults.PEERS_FILE
+            .with("path", Path.of("/etc/sysconfig/etcd-peers"))
+            .with("dataDirectory", Optional.of(Path.of("/var/lib/etcd")))
+            .build();
+    private static final AwsSettings AWS_SETTINGS = Defaults.AWS
+            .with("launchHook", Optional.of("launch"))
+            .with("terminateHook", Optional.of("terminate"))
+            .build();
+
+    public final SimulatedInstance machine;
+    public final long startedAt;
+    private final Simulation world;
+    private final RandomGenerator random;
+    private final MonotonicClock clock;
+    private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
+    private final ActorRef<?> actor;
+    private final Map<String, Boolean> fittingFiles = new HashMap<>();
+    public final JobPorts jobPorts;
+    private boolean alive = true;
+    private int callsUntilCrash = -1;
+    private int callsUntilPause = -1;
+    private long pause;
+    private long pausedAt = VirtualTime.NEVER;
+    private long missedAt = VirtualTime.NEVER;
+    private Set<Guard> firedBefore = Set.of();
+
+    /** When the current or most recent round began. */
+    public long roundBegan;
+
+    /** When the last round ended. */
+    public long roundEnded = VirtualTime.NEVER;
+
+    public boolean inRound = true;
+
+    /** When a fault last cost it the answer to a call beside the rounds. */
+    public long maintenanceFailedAt = VirtualTime.NEVER;
+
+    /** When its last comparison before a vote began; {@code Long.MAX_VALUE} if it has made none. */
+    public long comparedAt = Long.MAX_VALUE;
+
+    /** When it was told to reload; {@code Long.MAX_VALUE} once it runs with the new settings. */
+    public long reloadedAt = Long.MAX_VALUE;
+
+    /** When its rounds began with the present settings. */
+    public long configuredAt;
+
+    /** Whether the file was in place before this round. */
+    public boolean settledBefore;
+
+    public @Nullable Round last;
+
+    /** The instances in AWS's last answer to a scan of the group. */
+    public Set<InstanceId> listedByAws = Set.of();
+
+    private final Mode mode;
+    private final Consumer<Optional<Observation>> observed;
+
+    /** Starts the program. In plan mode, it passes on its observation, or empty on failure. */
+    public Program(Simulation world, SimulatedInstance machine, Mode mode, Consumer<Optional<Observation>> observed) {
+        this.observed = observed;
+        this.world = world;
+        this.machine = machine;
+        this.mode = mode;
+
+        this.startedAt = world.time.now();
+        this.roundBegan = startedAt;
+        this.random = new SplittableRandom(world.random.nextLong());
+        this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
+        CompletableFuture<RunResult> outcome = new CompletableFuture<>();
+        this.jobPorts = new JobPorts(world, this, clock);
+        this.actor = world.actors.start(
+                isPeriodic() ? jobPorts.periodicMode(this::reconciler, outcome) : reconciler(outcome), process);
+        CompletionStage<RunResult> end = outcome;
+        end.whenComplete(this::ended);
+    }
+
+    private Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> outcome) {
+        reloadedAt = Long.MAX_VALUE;
+        configuredAt = world.time.now();
+        return Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
+    }
+
+    /** As after SIGHUP. */
+    public void reload() {
+        deliver(() -> {
+            reloadedAt = world.time.now();
+            actor.<PeriodicMode.Command>unsafeUpcast().tell(new PeriodicMode.Reload());
+        });
+    }
+
+    private Reconciler.Services services(ActorContext<Reconciler.Command> context) {
+        AwsPort aws = new AwsPort(world, this);
+        EtcdPort etcd = new EtcdPort(world, this);
+        DiskPort disk = new DiskPort(world, this);
+        return new Reconciler.Services(
+                context.spawn(MetadataReader.create(aws, AWS_SETTINGS, random), "metadata-reader"),
+                subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
+                new Observer.Inputs(
+                        context.spawn(GroupScanner.create(aws, AWS_SETTINGS, clock, random), "group-scanner"),
+                        peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT)),
+                self -> MembershipChanger.create(
+                        etcd,
+                        self.id() + " at " + self.address(),
+                        CHANGE_TIMEOUT,
+                        new ElapsedTime(this::nanoTime, () -> wallClock().toEpochMilli())),
+                aws,
+                context.spawn(PeersFileWriter.create(disk, FILE_SETTINGS), "peers-file-writer"),
+                Optional.empty(),
+                jobPorts.lastSnapshots(),
+                disk,
+                jobPorts.jobs::agreement,
+                Optional.of(this::compare),
+                Samples::endpoint,
+                Runnable::run,
+                clock,
+                this::jittered,
+                jobPorts.conditions,
+                new Listener());
+    }
+
+    private Comparison compare(Observation seen, ClusterView view) {
+        comparedAt = world.time.now();
+        return new Comparer(new MaintenancePort(world, this), Samples::endpoint).beforeVote(seen, view);
+    }
+
+    public Policy policy() {
+        return Samples.policy(
+                Policy.Role.MEMBER,
+                world.plan.has(Option.JOIN_AS_VOTER) ? Policy.JoinAs.VOTER : Policy.JoinAs.AUTO,
+                REMOVE_AFTER,
+                machine.givenUp,
+                mode == Mode.PERIODIC
+                        ? Optional.of(Defaults.PERIODIC
+                                .with("learnerTimeout", LEARNER_TIMEOUT)
+                                .with("replaceTimeout", REPLACE_TIMEOUT)
+                                .with("takeOverAfter", TAKE_OVER_AFTER)
+                                .build())
+                        : Optional.empty());
+    }
+
+    static ReconcileSettings settings(Mode mode) {
+        return Defaults.RECONCILE
+                .with("mode", mode)
+                .with("interval", INTERVAL)
+                .with("lookUpMaxAge", AWS_SETTINGS.scanMaxAge())
+                .with("pollDelay", Duration.ofSeconds(2))
+                .with("pollDelayMax", Duration.ofSeconds(4))
+                .with("refusals", 5)
+                .build();
+    }
+
+    /** Remembers the answer, because every round reads the file twice. */
+    boolean fitsSettings(String peersFile) {
+        return fittingFiles.computeIfAbsent(peersFile, text -> StoredPeersFile.fits(text, FILE_SETTINGS));
+    }
+
+    /** The wall clock, which may jump at any time. */
+    private Instant wallClock() {
+        return world.time.instant().plusMillis(machine.wallAhead);
+    }
+
+    /** The monotonic clock. */
+    private long nanoTime() {
+        return TimeUnit.MILLISECONDS.toNanos(world.time.now());
+    }
+
+    private Duration jittered(Duration pause) {
+        return Duration.ofMillis((long) (pause.toMillis() * (0.9 + 0.2 * random.nextDouble())));
+    }
+
+    // Crashes and pauses.
+
+    public boolean isPeriodic() {
+        return mode == Mode.PERIODIC;
+    }
+
+    public boolean alive() {
+        return alive;
+    }
+
+    /** Schedules a crash after the given number of external calls. */
+    public void crashAfter(int calls) {
+        callsUntilCrash = calls;
+    }
+
+    /** Schedules a pause after the given number of calls in the next membership change. */
+    public void pauseInChange(int calls, long millis) {
+        callsUntilPause = calls;
+        pause = millis;
+    }
+
+    /** Counts a call of a membership change. */
+    void countCallOfChange() {
+        if (alive && callsUntilPause >= 0 && callsUntilPause-- == 0) {
+            pause(pause);
+        }
+    }
+
+    /** Counts a call. Returns whether the program is still alive to make it. */
+    boolean countCall() {
+        if (alive && callsUntilCrash >= 0 && callsUntilCrash-- == 0) {
+            world.crash(this);
+        }
+        return alive;
+    }
+
+    /** Delivers an answer. A paused program gets it when it resumes, and a dead one never does. */
+    void deliver(Runnable answer) {
+        world.time.as(process, () -> {
+            if (alive) {
+                answer.run();
+            }
+        });
+    }
+
+    void deliverAfter(long millis, Runnable answer) {
+        world.time.after(millis, () -> deliver(answer));
+    }
+
+    /** Pauses the program. It resumes later, unaware of the pause. */
+    public void pause(long millis) {
+        world.note(machine.id.value(), "the program is paused");
+        pausedAt = world.time.now();
+        world.time.stop(process);
+        world.time.after(millis, this::resume);
+    }
+
+    /** Resumes the program and delivers everything that arrived during the pause. */
+    public void resume() {
+        if (process.stopped()) {
+            world.note(machine.id.value(), "the program goes on");
+            pausedAt = world.time.now();
+            world.time.resume(process);
+        }
+    }
+
+    /** Whether it has been paused at any time since that moment. */
+    public boolean pausedSince(long moment) {
+        return process.stopped() || pausedAt >= moment;
+    }
+
+    /** Kills the program, so that it receives nothing more. */
+    public void die() {
+        if (alive) {
+            alive = false;
+            unlock();
+            world.actors.fibers.kill(process);
+            world.actors.stop(actor);
+        }
+    }
+
+    void unlock() {
+        if (machine.lockedBy == this) {
+            machine.lockedBy = null;
+        }
+    }
+
+    /** Records that lost or late messages hid an etcd that would have answered. */
+    void missed() {
+        missedAt = world.time.now();
+    }
+
+    /** Whether {@link #missed} was called since that moment. */
+    public boolean missedSince(long moment) {
+        return missedAt >= moment;
+    }
+
+    /** The guards that fired in this round but not in the previous one. */
+    public Set<Guard> newlyFired(Set<Guard> fired) {
+        Set<Guard> newly = EnumSet.noneOf(Guard.class);
+        newly.addAll(fired);
+        newly.removeAll(firedBefore);
+        firedBefore = fired;
+        return newly;
+    }
+
+    private void ended(@Nullable RunResult outcome, @Nullable Throwable failure) {
+        if (!alive) {
+            return;
+        }
+        if (mode == Mode.PLAN) {
+            die();
+            observed.accept(Optional.ofNullable(outcome).flatMap(RunResult::observation));
+            return;
+        }
+        if (outcome == null || outcome.exitCode() == ExitCode.BUG) {
+            String how = outcome == null ? String.valueOf(failure) : outcome.message();
+            world.fail(new Violation("TheProgramNeverBreaks", this + ": " + how));
+            return;
+        }
+        alive = false;
+        unlock();
+        world.actors.fibers.kill(process);
+        world.ended(this, outcome);
+    }
+
+    @Override
+    public String toString() {
+        return "program on " + machine.id;
+    }
+
+    private final class Listener implements RoundListener {
+        @Override
+        public void began(Instant at) {
+            roundBegan = world.time.now();
+            inRound = true;
+        }
+
+        @Override
+        public void ended(Round round) {
+            if (alive && mode == Mode.PLAN && round.observation().isPresent()) {
+                die();
+                observed.accept(round.observation());
+            } else if (alive && mode != Mode.PLAN) {
+                last = round;
+                inRound = false;
+                roundEnded = world.time.now();
+                jobPorts.jobs.ended(round);
+                world.round(Program.this, round);
+                settledBefore = round.settled();
+            }
+        }
+    }
+
+    public Optional<Decision> decision() {
+        return Optional.ofNullable(last).flatMap(Round::decision);
+    }
+}

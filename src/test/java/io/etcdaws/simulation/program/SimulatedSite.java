@@ -1,0 +1,231 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.Site;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.ReplaceableData;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.simulation.Plan;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.EtcdStream;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a restore that runs and one that is only planned have in common: the store, etcd's tools, and the terminal. */
+abstract class SimulatedSite implements Site {
+    final Simulation world;
+    final SimulatedInstance machine;
+    private final PrintStream terminal = new PrintStream(OutputStream.nullOutputStream());
+
+    SimulatedSite(Simulation world, SimulatedInstance machine) {
+        this.world = world;
+        this.machine = machine;
+    }
+
+    abstract SnapshotStore store();
+
+    /** Lets a step take that long. */
+    abstract void pass(long millis);
+
+    final Restore restore(Path directory, ReplaceableData data, Restore.Request request) {
+        EtcdTool tool = new EtcdTool(Path.of("etcdutl"), command -> {
+            pass(0);
+            return ToolsModel.etcdutl(command);
+        });
+        return new Restore(
+                this, tool, new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)), request);
+    }
+
+    /** With {@code --yes}. */
+    static Restore.Request request(String source, Moment until, boolean replace, boolean acceptsLoss) {
+        return new Restore.Request(
+                source, Optional.empty(), until, Optional.empty(), replace, acceptsLoss, true, Duration.ofMinutes(2));
+    }
+
+    @Override
+    public Optional<Snapshots> snapshots(Observation seen) {
+        return Optional.of(Snapshots.of(store(), seen.group().name()))
+                .filter(it -> world.plan.has(Plan.Option.SNAPSHOTS));
+    }
+
+    @Override
+    public SnapshotStore store(URI location) {
+        return store();
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return InputStream.nullInputStream();
+    }
+
+    /** The model has no users. */
+    @Override
+    public OptionalLong usersVersion(Address member) {
+        return OptionalLong.of(0);
+    }
+
+    @Override
+    public void requireMemory(long size) {}
+
+    @Override
+    public Optional<String> serveInScratch(Path dataDirectory) {
+        pass(500);
+        return Optional.empty();
+    }
+
+    @Override
+    public Replay replay(EtcdTool tool) {
+        return new Replay(tool, (directory, lastEntry, expected, hash) -> {
+            pass(500);
+            return ToolsModel.applyLog(directory, hash.map(RecordedHash::revision));
+        });
+    }
+
+    @Override
+    public void say(String line) {
+        pass(0);
+        world.note("restore", RealFiles.withoutRandomNames(line));
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(label, terminal, false);
+    }
+
+    @Override
+    public boolean confirm(String question) {
+        return true;
+    }
+
+    @Override
+    public Instant now() {
+        return world.time.instant().plusMillis(machine.wallAhead);
+    }
+
+    @Override
+    public void sleep(Duration time) {
+        pass(time.toMillis());
+    }
+
+    @Override
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        pass(5);
+        return addresses.stream()
+                .collect(Collectors.toMap(
+                        it -> it,
+                        it -> reaches(world.resolve(it))
+                                ? world.api.probe(world.resolve(it))
+                                : new PeerState.Silent("no answer")));
+    }
+
+    @Override
+    public OptionalLong revision(Address address) {
+        return etcdAt(address).stream()
+                .mapToLong(
+                        it -> it.disk.committed == null ? 1 : it.state().keys().revision())
+                .findAny();
+    }
+
+    @Override
+    public MemberSnapshot snapshotOf(Address address) {
+        SimulatedEtcd member = etcdAt(address)
+                .filter(SimulatedEtcd::serves)
+                .orElseThrow(() -> new EtcdException(EtcdException.Kind.TIMED_OUT, "no answer in time"));
+        return new MemberSnapshot(
+                        member.disk.cluster,
+                        member.self(),
+                        member.disk.members(),
+                        world.etcd.version.text,
+                        member.state().keys().revision(),
+                        EtcdStream.snapshot(member, Duration.ofMillis(200)))
+                .timed(
+                        world.api
+                                .confirmed(member)
+                                .filter(it ->
+                                        it.revision() == member.state().keys().revision())
+                                .map(it -> now()),
+                        now());
+    }
+
+    @Override
+    public Optional<ChangeSource.Confirmed> confirmed(Observation seen) {
+        return world.leader()
+                .filter(world::isOfGroup)
+                .flatMap(it -> etcdAt(it.address()))
+                .flatMap(world.api::confirmed);
+    }
+
+    private Optional<SimulatedEtcd> etcdAt(Address address) {
+        pass(5);
+        return world.etcd.at(world.resolve(address)).filter(it -> !it.frozen && reaches(it.address()));
+    }
+
+    private boolean reaches(Address to) {
+        return world.network.connected(machine.address, to)
+                && world.machineAt(to)
+                        .filter(it -> it.runs() && it.pausedUntil <= world.time.now())
+                        .isPresent();
+    }
+
+    @Override
+    public boolean tryLock() {
+        pass(0);
+        machine.lockedByRestore = machine.lockedBy == null;
+        return machine.lockedByRestore;
+    }
+
+    @Override
+    public void unlock() {
+        pass(0);
+        if (machine.lockedByRestore) {
+            machine.lockedByRestore = false;
+            world.startEtcdLater(machine);
+        }
+    }
+
+    @Override
+    public void endOldAlarms(Observation seen) {
+        pass(5);
+        world.api.alarm(false);
+    }
+
+    /** The tag arrives even if the process is killed meanwhile. */
+    @Override
+    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
+        pass(0);
+        if (world.calls.tagRefused) {
+            throw new CommandFailed(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
+        }
+        long there = world.calls.awsLatency();
+        world.time.after(there, () -> world.aws.tag(tag.toString()));
+        pass(there + world.calls.awsLatency());
+    }
+}

@@ -1,0 +1,111 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobRunner;
+import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.MonotonicClock;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The program's jobs, with a store, an etcd and a disk that hang or throw. What hangs ignores interrupts, as a lost NFS mount does. */
+public final class FaultyJobs implements AutoCloseable {
+    public final OpenConditions conditions = new OpenConditions();
+    public final Jobs jobs;
+
+    /** The names of the threads that have met the fault. */
+    public final Set<String> caught = ConcurrentHashMap.newKeySet();
+
+    private final boolean hangs;
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    public FaultyJobs(List<String> names, boolean hangs) {
+        this.hangs = hangs;
+        this.jobs = new Jobs(Jobs.ALL.stream()
+                .filter(entry -> names.contains(entry.name()))
+                .<JobRunner.Entry<Jobs.Parts, ?>>map(this::alwaysDue)
+                .toList());
+    }
+
+    public static List<String> names() {
+        return Jobs.ALL.stream().map(JobRunner.Entry::name).toList();
+    }
+
+    public Jobs.Parts parts(Settings settings, MonotonicClock clock) {
+        return new Jobs.Parts(
+                settings,
+                faulty(MaintenanceClient.class),
+                new BackupStore(seen -> faulty(SnapshotStore.class)),
+                faulty(Drill.class),
+                faulty(OwnDisk.class),
+                faulty(WitnessStore.class),
+                clock,
+                conditions,
+                (seen, intervention, outcome) -> {});
+    }
+
+    private <T> T faulty(Class<T> type) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    if (method.getName().equals("close")) {
+                        return null;
+                    }
+                    throw fault();
+                }));
+    }
+
+    private RuntimeException fault() {
+        caught.add(Thread.currentThread().getName());
+        if (hangs) {
+            released.join();
+        }
+        return new IllegalStateException("broken");
+    }
+
+    /** A job that waits for another one's result gets work that meets the fault directly. */
+    private <S> JobRunner.Entry<Jobs.Parts, S> alwaysDue(JobRunner.Entry<Jobs.Parts, S> entry) {
+        return new JobRunner.Entry<>(entry.name(), parts -> new Job<S>() {
+            private final Job<S> real = entry.create().apply(parts);
+
+            @Override
+            public S initial() {
+                return real.initial();
+            }
+
+            @Override
+            public Duration retryAfter() {
+                return real.retryAfter();
+            }
+
+            @Override
+            public S observed(S state, Occasion occasion) {
+                return real.observed(state, occasion);
+            }
+
+            @Override
+            public Optional<Work<S>> due(S state, Occasion occasion) {
+                return real.due(state, occasion)
+                        .or(() -> Work.when(true, Duration.ofMinutes(10), () -> {
+                            throw fault();
+                        }));
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        released.complete(null);
+    }
+}

@@ -1,0 +1,185 @@
+package io.etcdaws.startup.wiring;
+
+import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.store.MemoryStore;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.membership.rules.comparison.CorruptAlarm;
+import io.etcdaws.membership.rules.comparison.Findings;
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.JobRunner;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.jobs.SharedStates;
+import io.etcdaws.platform.os.MonotonicClock;
+import io.etcdaws.platform.os.Threads;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.testkit.typed.Effect;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
+
+/** Runs jobs in their real runners, on the test's clock and thread. Each call returns when all work has ended. */
+public final class JobBench implements Jobs.Reports {
+    public final OpenConditions conditions = new OpenConditions();
+    public final SharedStates states = new SharedStates();
+    public final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
+    public SnapshotStore store = new MemoryStore();
+    public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
+    OwnDisk disk = answering(OwnDisk.class, Map.of());
+    WitnessStore witnesses = answering(WitnessStore.class, Map.of());
+    public Drill drill = (snapshots, snapshot, seen) -> "it is good";
+    public Optional<Backups> backups = Optional.empty();
+    public Optional<RecordingHealth> recording = Optional.empty();
+
+    /** Without it, the test itself waits for the work. */
+    public boolean awaitsWork = true;
+
+    private final MonotonicClock clock;
+    private final List<BehaviorTestKit<JobRunner.Command>> runners = new ArrayList<>();
+
+    public JobBench(MonotonicClock clock) {
+        this.clock = clock;
+    }
+
+    /** A collaborator that has only these methods. */
+    public static <T> T answering(Class<T> type, Map<String, Supplier<Object>> methods) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method.getName())
+                        .get()));
+    }
+
+    Jobs.Parts parts() {
+        return new Jobs.Parts(
+                Settings.load(Defaults.PERIODIC_MODE, variables),
+                client,
+                new BackupStore(seen -> store),
+                drill,
+                disk,
+                witnesses,
+                clock,
+                conditions,
+                this);
+    }
+
+    public void start(String... names) {
+        Jobs.ALL.stream().filter(entry -> List.of(names).contains(entry.name())).forEach(this::start);
+    }
+
+    public void start(JobRunner.Entry<Jobs.Parts, ?> entry) {
+        runners.add(BehaviorTestKit.create(JobRunner.create(entry, states, this::parts), entry.name()));
+    }
+
+    /** Stands in for the job that compares. */
+    public void verdict(Agreement agreement) {
+        states.publish(new CompareJob.State(
+                new Findings(agreement, Set.of(), 0, 0, Optional.empty()),
+                ComparisonSchedule.of(Duration.ZERO, Duration.ZERO),
+                CorruptAlarm.NONE,
+                Instant.MIN,
+                false,
+                true));
+    }
+
+    public void round(Observation seen) {
+        tell(new JobRunner.RoundEnded(seen, true));
+    }
+
+    public void reload() {
+        tell(new JobRunner.Configure(new CompletableFuture<>()));
+    }
+
+    public void tell(JobRunner.Command message) {
+        runners.forEach(runner -> runner.getRef().tell(message));
+        settle();
+    }
+
+    /** Lets the timer expire that each runner has started last. */
+    public void expireTimers() {
+        runners.forEach(runner -> runner.getAllEffects().stream()
+                .filter(Effect.TimerScheduled.class::isInstance)
+                .reduce((first, second) -> second)
+                .ifPresent(timer ->
+                        runner.getRef().tell((JobRunner.Command) ((Effect.TimerScheduled<?>) timer).msg())));
+        settle();
+    }
+
+    /** Handles all messages that have arrived. */
+    public void settle() {
+        Runnable restore = awaitsWork ? Threads.use(new Joining()) : () -> {};
+        try {
+            while (runners.stream().anyMatch(JobBench::hasMessages)) {
+                runners.stream().filter(JobBench::hasMessages).forEach(BehaviorTestKit::runOne);
+            }
+        } finally {
+            restore.run();
+        }
+    }
+
+    private static boolean hasMessages(BehaviorTestKit<?> runner) {
+        return runner.isAlive() && runner.selfInbox().hasMessages();
+    }
+
+    public <T> T state(Class<T> type) {
+        return Objects.requireNonNull(type.cast(states.all().get(type)));
+    }
+
+    public List<Condition.Kind> kinds() {
+        return conditions.all().stream().map(Condition::kind).toList();
+    }
+
+    @Override
+    public void backups(Backups known) {
+        backups = Optional.of(known);
+    }
+
+    @Override
+    public void recording(Optional<RecordingHealth> health) {
+        recording = health;
+    }
+
+    @Override
+    public void tried(Observation seen, Intervention intervention, ChangeOutcome outcome) {}
+
+    private static final class Joining implements Threads.Scheduler {
+        @Override
+        public Runnable start(String name, Runnable work) {
+            CompletableFuture.runAsync(work, task -> new Thread(task, name).start())
+                    .join();
+            return () -> {};
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future, Duration limit) {
+            throw new AssertionError("a runner must not wait");
+        }
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.etcdaws.startup.wiring;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import io.etcdaws.HandClock;
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.health.DoctorCommand;
+import io.etcdaws.health.page.View;
+import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.Checkup;
+import io.etcdaws.health.rules.Upgrade;
+import io.etcdaws.health.server.Status;
+import io.etcdaws.logging.JsonLayout;
+import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.PlanReport;
+import io.etcdaws.membership.round.Round;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.etcd.options.PeersFileContent;
+import io.etcdaws.platform.etcd.options.PeersFileFormat;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.released.JsonShape;
+import io.etcdaws.released.Specimens;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Lists the JSON that the real writers produce for {@link Specimens}. */
+public final class PresentJson {
+    private final JsonShape shape = new JsonShape();
+
+    private PresentJson() {}
+
+    public static Set<String> fields() {
+        PresentJson json = new PresentJson();
+        Specimens.of(PlanReport.class)
+                .forEach(plan -> json.shape.add("plan", plan.report().as(OutputFormat.JSON)));
+        Specimens.of(Audit.class).forEach(audit -> json.shape.add("audit", audit.toJson()));
+        Specimens.of(Snapshot.class).forEach(snapshot -> json.shape.add("snapshot-list", snapshot.toJson()));
+        Specimens.of(View.class)
+                .forEach(view -> json.shape.add("/view.json", view.toJson().toString()));
+        json.addStatus();
+        json.addDoctor();
+        json.addLog();
+        json.addPeersFile();
+        return json.shape.lines();
+    }
+
+    private void addStatus() {
+        List<Round> rounds = Specimens.of(Round.class);
+        List<Audit> audits = Specimens.of(Audit.class);
+        Backups backups = Specimens.of(Backups.class).get(0);
+        for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
+            OpenConditions conditions = new OpenConditions();
+            conditions.set("rounds", rounds.get(i % rounds.size()).conditions());
+            Status status = new Status(
+                    new HandClock(), Specimens.TEXT, List.of(Role.values()).get(i % Role.values().length), conditions);
+            status.ended(rounds.get(i % rounds.size()));
+            status.onChangeTried(audits.get(i % audits.size()));
+            status.backups(backups);
+            status.recording(Optional.of(Specimens.of(RecordingHealth.class).get(0)));
+            status.problem(Optional.of(Specimens.TEXT));
+            shape.add("/status", status.toJson());
+        }
+    }
+
+    private void addDoctor() {
+        Observation seen = Specimens.of(Observation.class).get(0);
+        Checkup.Facts facts = Specimens.of(Checkup.Facts.class).get(0);
+        List<Check> checks = new ArrayList<>(Checkup.of(seen, Defaults.POLICY.build(), facts));
+        checks.addAll(Upgrade.to(new EtcdVersion(3, 6), seen, Set.of(), false));
+        for (ExitCode code : ExitCode.values()) {
+            checks.add(DoctorCommand.failed(new CommandFailed(code, Specimens.TEXT)));
+        }
+        shape.add(
+                "doctor", DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON));
+    }
+
+    private void addLog() {
+        var logger = new LoggerContext().getLogger(Specimens.TEXT);
+        for (Level level : List.of(Level.ERROR, Level.WARN, Level.INFO, Level.DEBUG, Level.TRACE)) {
+            LoggingEvent event = new LoggingEvent("", logger, level, Specimens.TEXT, new Exception(), null);
+            event.setMDCPropertyMap(Map.of(Specimens.TEXT, Specimens.TEXT));
+            shape.add("log", new JsonLayout().doLayout(event));
+        }
+    }
+
+    private void addPeersFile() {
+        PeersFileSettings settings = Defaults.PEERS_FILE
+                .with("format", PeersFileFormat.JSON)
+                .with("extended", true)
+                .with("dataDirectory", Optional.of(Path.of("/data")))
+                .build();
+        Specimens.of(InitialCluster.class).forEach(it -> shape.add("peers-file", PeersFileContent.of(it, settings)));
+    }
+}
