@@ -76,7 +76,7 @@ public record BackupFacts(
                         Optional.empty(),
                         snapshots.failedDrill()),
                 drilled.map(id -> snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at())),
-                snapshots.earlier(serving, seen.tag(), now),
+                snapshots.orphaned(serving, seen.tag(), now),
                 newest.isPresent() && settings.changes().interval().isPresent()
                         ? recording.of(snapshots, newest.get().id().cluster())
                         : Optional.empty(),

@@ -1,7 +1,7 @@
 package io.etcdaws.health;
 
-import io.etcdaws.backup.commands.BackupAccess;
 import io.etcdaws.backup.commands.RecordingFacts;
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup;

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.Export;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.model.Shell;
@@ -61,7 +62,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(ExportCommand::prepare);
+        return new AsOfAdvice(session).around(ExportCommand::prepare);
     }
 
     private static Plan prepare(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
@@ -82,7 +83,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
                 scratch.path());
         try {
             Export.Made made = export.make();
-            new EarlierBackup(session).requireLatest(request, made.data());
+            new AsOfAdvice(session).requireLatest(request, made.data());
             return new Plan(made, file);
         } catch (CommandFailed e) {
             throw new CommandFailed(e.exitCode(), withoutRestores(String.valueOf(e.getMessage()), file));

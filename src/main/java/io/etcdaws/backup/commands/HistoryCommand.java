@@ -1,7 +1,8 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.undo.Selection;
-import io.etcdaws.backup.undo.Backup;
+import io.etcdaws.backup.undo.ClusterBackup;
 import io.etcdaws.backup.undo.History;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -52,7 +53,7 @@ public final class HistoryCommand implements Query {
 
     @Override
     public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(HistoryCommand::list);
+        return new AsOfAdvice(session).around(HistoryCommand::list);
     }
 
     private static Report list(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
@@ -63,7 +64,7 @@ public final class HistoryCommand implements Query {
                 && session.settings().snapshots().location().isEmpty()) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
-                    "--since requires recorded changes, because etcd knows no times, but " + Backup.NO_LOCATION
+                    "--since requires recorded changes, because etcd knows no times, but " + ClusterBackup.NO_LOCATION
                             + ". Without --since, the changes are listed by revision");
         }
         invocation.value(SINCE).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--since " + it));

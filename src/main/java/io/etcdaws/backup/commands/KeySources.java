@@ -1,7 +1,8 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.backup.undo.Backup;
+import io.etcdaws.backup.undo.ClusterBackup;
 import io.etcdaws.backup.undo.Scratch;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Describe;
@@ -32,7 +33,7 @@ import java.util.Optional;
  * @param backup of the cluster that serves, or else of the one with the newest snapshot
  * @param peers what they have answered, for people
  */
-record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scratch, List<String> peers) {
+record KeySources(Optional<KeySpace> etcd, Optional<ClusterBackup> backup, Scratch scratch, List<String> peers) {
     static KeySources open(Session session) throws CommandFailed, CredentialsException, IOException {
         BackupAccess stored = BackupAccess.of(session);
         if (session.invocation().has(BackupAccess.FROM)) {
@@ -49,17 +50,17 @@ record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scra
         Optional<ClusterId> cluster = serving.isEmpty() && snapshots.isPresent()
                 ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
                 : serving;
-        Optional<Backup> backup = snapshots.flatMap(all -> cluster.map(it -> new Backup(all, it)));
+        Optional<ClusterBackup> backup = snapshots.flatMap(all -> cluster.map(it -> new ClusterBackup(all, it)));
         if (etcd.isEmpty() && backup.isEmpty()) {
             throw noCluster(Describe.peers(seen));
         }
         return new KeySources(etcd, backup, scratch(session), Describe.peers(seen));
     }
 
-    private static Backup newestIn(Snapshots snapshots) throws IOException, CommandFailed {
+    private static ClusterBackup newestIn(Snapshots snapshots) throws IOException, CommandFailed {
         return snapshots
                 .newest(Instant.now())
-                .map(id -> new Backup(snapshots, id.cluster()))
+                .map(id -> new ClusterBackup(snapshots, id.cluster()))
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.REFUSED,
                         snapshots + " has no good snapshot; see etcd-aws snapshot list with the same --from"));

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Catalog;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -44,7 +45,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
 
     @Override
     public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(this::list);
+        return new AsOfAdvice(session).around(this::list);
     }
 
     private Report list(Session session) throws CommandFailed, IOException, CredentialsException {

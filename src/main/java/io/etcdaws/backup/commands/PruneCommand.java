@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.snapshot.Pruning;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;

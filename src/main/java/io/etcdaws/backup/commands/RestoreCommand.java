@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.model.Policy;
@@ -67,7 +68,7 @@ public final class RestoreCommand implements Change<RestorePlan> {
 
     @Override
     public RestorePlan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(RestoreCommand::prepare);
+        return new AsOfAdvice(session).around(RestoreCommand::prepare);
     }
 
     private static RestorePlan prepare(Session session)
@@ -80,7 +81,7 @@ public final class RestoreCommand implements Change<RestorePlan> {
         session.atEnd(restore);
         RestorePlan plan = restore.plan();
         if (plan instanceof RestorePlan.Begin begin) {
-            new EarlierBackup(session).requireLatest(request(session), begin.data());
+            new AsOfAdvice(session).requireLatest(request(session), begin.data());
         }
         return plan;
     }

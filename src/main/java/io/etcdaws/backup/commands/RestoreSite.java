@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.restore.Site;

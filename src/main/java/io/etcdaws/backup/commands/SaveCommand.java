@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.backup.snapshot.Snapshots;

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;

@@ -1,8 +1,9 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.undo.Selection;
-import io.etcdaws.backup.undo.Backup;
+import io.etcdaws.backup.undo.ClusterBackup;
 import io.etcdaws.backup.undo.Difference;
 import io.etcdaws.backup.undo.Undo;
 import io.etcdaws.platform.CommandFailed;
@@ -74,7 +75,7 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(UndoCommand::compare);
+        return new AsOfAdvice(session).around(UndoCommand::compare);
     }
 
     private static Plan compare(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
@@ -93,7 +94,8 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
         Instant now = Instant.now();
         long present = etcd.revision();
         long revision = time.isPresent()
-                ? requireBackup(sources).revisionAt(time.get(), now, present, Dating.FOR_THE_RECORDER, session::say)
+                ? requireBackup(sources)
+                        .revisionAt(time.get(), now, present, RevisionFinder.FOR_THE_RECORDER, session::say)
                 : invocation.value(REVISION).orElseThrow();
         if (time.isEmpty() && revision > present) {
             throw new Misuse("--revision: etcd is only at revision " + present);
@@ -104,11 +106,11 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
         return new Plan(new UndoReport(difference, present), etcd);
     }
 
-    private static Backup requireBackup(KeySources sources) throws CommandFailed {
+    private static ClusterBackup requireBackup(KeySources sources) throws CommandFailed {
         return sources.backup()
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
-                        "--at requires recorded changes, because etcd knows no times, but " + Backup.NO_LOCATION
+                        "--at requires recorded changes, because etcd knows no times, but " + ClusterBackup.NO_LOCATION
                                 + ". Find the revision with etcd-aws history, and use --revision"));
     }
 

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.drill.LocalDrill;
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -41,7 +42,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(VerifyCommand::choose);
+        return new AsOfAdvice(session).around(VerifyCommand::choose);
     }
 
     private static Plan choose(Session session) throws CommandFailed, IOException {

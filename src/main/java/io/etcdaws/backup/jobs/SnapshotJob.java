@@ -159,7 +159,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 () -> log.info("another node has just saved this snapshot"));
         SnapshotListing listing = list(snapshots, known, known.ahead(), occasion);
         if (before.saved().isEmpty()) {
-            snapshots.earlier(Optional.of(cluster(occasion)), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
+            snapshots.orphaned(Optional.of(cluster(occasion)), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
         }
         return state -> succeeded(listing, saved.or(state::saved), occasion);
     }

@@ -7,13 +7,13 @@ import io.etcdaws.platform.datadir.DamagedSnapshot;
 import java.io.IOException;
 
 /** Offers the best other data if the chosen one cannot be used. */
-record Alternative(DataChoice choice, Survey survey) {
+record Alternative(DataChoice choice, DataInventory inventory) {
     /** The sentence to add to the failure; empty if there is no other data. */
     String to(Source source, IOException failure) {
         Candidate snapshot = source.changes().map(ReplaySources.After::snapshot).orElse(source.candidate());
         boolean damaged = failure instanceof DamagedSnapshot;
         KnownData others = damaged ? choice.known().without(snapshot) : choice.known();
-        return new DataChoice(choice.wish(), others, choice.seen())
+        return new DataChoice(choice.criteria(), others, choice.seen())
                 .nextAfter(source.candidate())
                 .map(next -> damaged ? withChanges(next, snapshot) : next)
                 .map(next -> ". To restore " + next + " instead, run: " + choice.commandFor(next))
@@ -22,7 +22,7 @@ record Alternative(DataChoice choice, Survey survey) {
 
     private Candidate withChanges(Candidate next, Candidate damaged) {
         return choice.replayInsteadOf(damaged, next)
-                .map(until -> survey.continued(next, until))
+                .map(until -> inventory.continued(next, until))
                 .orElse(next);
     }
 }

@@ -42,7 +42,7 @@ public record Export(Site site, EtcdTool tool, Restore.Target node, Restore.Requ
             RestoredData own = new RestoredData(node.dataDirectory(), node.present());
             RestorePlanner planner = new RestorePlanner(site, tool, own, workspace, node.policy(), request);
             ReplayPlan replay = new ReplayPlan(
-                    new DataChoice.Wish(true, request.until(), false, false, request.acceptsLoss()), request);
+                    new DataChoice.Criteria(true, request.until(), false, false, request.acceptsLoss()), request);
             List<String> lines = new ArrayList<>();
             Source source = find(planner, replay, lines);
             if (source.candidate().kind() == Candidate.Kind.SUSPECT) {

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.KnownData;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.SnapshotStore;

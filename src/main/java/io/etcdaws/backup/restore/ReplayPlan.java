@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the plan of a restore says about recorded changes, and when it refuses them. */
-public record ReplayPlan(DataChoice.Wish wish, Restore.Request request) {
+public record ReplayPlan(DataChoice.Criteria criteria, Restore.Request request) {
     /** Checks how far the fetched changes lead. Returns the lines for the plan. */
     List<String> check(ReplaySources.After after) throws CommandFailed, IOException {
         FetchedChanges changes = after.fetched();
@@ -41,7 +41,7 @@ public record ReplayPlan(DataChoice.Wish wish, Restore.Request request) {
                         .isPresent();
         String early = "changes end at revision " + changes.revision() + ", because " + stop.why()
                 + (lacksSnapshot ? ". Later changes are recorded, but the snapshot that they need is missing" : "");
-        if ((stop.recorded() || lacksSnapshot) && !wish.mayReplayInDoubt(request.confirmed())) {
+        if ((stop.recorded() || lacksSnapshot) && !criteria.mayReplayInDoubt(request.confirmed())) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     "the recorded " + early + ". Nothing was changed. Correct that, or add " + DataChoice.ACCEPT_LOSS
@@ -75,7 +75,7 @@ public record ReplayPlan(DataChoice.Wish wish, Restore.Request request) {
         for (ChangeFile mark : after.suspect()) {
             String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision "
                     + Math.max(after.fetched().after(), mark.first() - 1);
-            if (!wish.mayReplayInDoubt(request.confirmed())) {
+            if (!criteria.mayReplayInDoubt(request.confirmed())) {
                 throw new CommandFailed(
                         ExitCode.REFUSED,
                         said + ". To replay them nevertheless, add " + DataChoice.ACCEPT_LOSS

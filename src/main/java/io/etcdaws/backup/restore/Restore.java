@@ -233,7 +233,7 @@ public final class Restore implements Closeable {
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
     private ClusterId claimWith(RestorePlan.Begin plan) throws CommandFailed, IOException {
         Observation seen = requireMayBegin();
-        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> Survey.running(site, seen));
+        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> DataInventory.running(site, seen));
         if (newer.isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
@@ -242,7 +242,7 @@ public final class Restore implements Closeable {
         }
         try {
             ClusterId restored = data.begin(
-                    plan.directory(), request.data(), plan.choice().wish().goesBack());
+                    plan.directory(), request.data(), plan.choice().criteria().goesBack());
             site.say("The data is restored as cluster " + restored + ", and not in place yet");
             claim(restored, seen);
             return restored;

@@ -39,25 +39,25 @@ record RestorePlanner(
      *
      * @param warnings why the recorded changes end early, and which users are lost, for the operator
      */
-    record Chosen(Source source, DataChoice choice, Survey survey, List<String> warnings) {}
+    record Chosen(Source source, DataChoice choice, DataInventory inventory, List<String> warnings) {}
 
     Chosen choose(Observation seen) throws CommandFailed, IOException {
         Moment until = moment(seen);
-        Survey survey = new Survey(site, tool, data, workspace, seen);
+        DataInventory inventory = new DataInventory(site, tool, data, workspace, seen);
         boolean goesBack = DataChoice.goesBack(request.replace(), data.wentBack(request.data()), seen);
-        DataChoice.Wish wish =
-                new DataChoice.Wish(!request.isLatest(), until, goesBack, request.replace(), request.acceptsLoss());
+        DataChoice.Criteria criteria =
+                new DataChoice.Criteria(!request.isLatest(), until, goesBack, request.replace(), request.acceptsLoss());
         if (request.isLatest()) {
-            survey.addFirstChanges(until);
+            inventory.addFirstChanges(until);
         }
-        Optional<Source> replayed = survey.addChanges(new DataChoice(wish, survey.known(), seen));
-        DataChoice choice = new DataChoice(wish, survey.known(), seen);
+        Optional<Source> replayed = inventory.addChanges(new DataChoice(criteria, inventory.known(), seen));
+        DataChoice choice = new DataChoice(criteria, inventory.known(), seen);
         Optional<UsersChoice> latest = request.isLatest()
-                ? Optional.of(UsersChoice.of(latest(choice, survey), choice, survey::usersVersion))
+                ? Optional.of(UsersChoice.of(latest(choice, inventory), choice, inventory::usersVersion))
                 : Optional.empty();
         Source source =
-                latest.isPresent() ? survey.find(latest.get().data().name()).orElseThrow() : named(survey, seen);
-        ReplayPlan replay = new ReplayPlan(wish, request);
+                latest.isPresent() ? inventory.find(latest.get().data().name()).orElseThrow() : named(inventory, seen);
+        ReplayPlan replay = new ReplayPlan(criteria, request);
         Optional<ReplaySources.After> changes = replayed.orElse(source).changes();
         if (changes.isEmpty() && until.revision().isPresent()) {
             refuse(choice.known().whyIncomplete().map(why -> "etcd-aws " + why + ". Nothing was changed"));
@@ -65,23 +65,24 @@ record RestorePlanner(
         List<String> warnings = new ArrayList<>(changes.isEmpty() ? List.of() : replay.check(changes.get()));
         latest.ifPresent(it -> warnings.addAll(it.warnings()));
         refuse(choice.objection(source.candidate()));
-        return new Chosen(source, choice, survey, warnings);
+        return new Chosen(source, choice, inventory, warnings);
     }
 
     RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
         Chosen chosen = choose(seen);
         Source source = chosen.source();
         DataChoice choice = chosen.choice();
-        Survey survey = chosen.survey();
+        DataInventory inventory = chosen.inventory();
         checkMembersOutside(source.candidate(), choice);
-        Preparation.Prepared prepared = prepare(source, choice, survey);
+        Preparation.Prepared prepared = prepare(source, choice, inventory);
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data()));
         lines.addAll(prepared.findings());
         lines.addAll(chosen.warnings());
-        lines.addAll(survey.damaged());
+        lines.addAll(inventory.damaged());
         lines.addAll(notes(prepared.data()));
         lines.addAll(choice.warnings(prepared.data()));
-        survey.lastChangesAfter(prepared.data())
+        inventory
+                .lastChangesAfter(prepared.data())
                 .ifPresent(last -> lines.add(ReplayPlan.lost(choice, prepared.data(), last)));
         return new RestorePlan.Begin(prepared.data(), prepared.directory(), choice, lines);
     }
@@ -104,16 +105,17 @@ record RestorePlanner(
         }
     }
 
-    private Candidate latest(DataChoice choice, Survey survey) throws CommandFailed {
+    private Candidate latest(DataChoice choice, DataInventory inventory) throws CommandFailed {
         Optional<Candidate> latest = choice.latest();
         if (latest.isPresent()) {
             return latest.get();
         }
         Optional<String> unusable = choice.whyNoneIsUsable();
         if (unusable.isPresent()) {
-            throw new CommandFailed(survey.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED), unusable.get());
+            throw new CommandFailed(
+                    inventory.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED), unusable.get());
         }
-        Optional<DataVersion> oldest = survey.known().candidates().stream()
+        Optional<DataVersion> oldest = inventory.known().candidates().stream()
                 .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT)
                 .map(Candidate::version)
                 .min(Comparator.comparing(DataVersion::at));
@@ -128,20 +130,20 @@ record RestorePlanner(
                 .map(it ->
                         it + " is empty or missing. Check that location, and that it is mounted if it is a directory")
                 .orElse("snapshot.location is not set. Set it, or name a file");
-        String damaged = survey.damaged().stream().map(it -> ". " + it).collect(Collectors.joining());
+        String damaged = inventory.damaged().stream().map(it -> ". " + it).collect(Collectors.joining());
         throw new CommandFailed(
                 ExitCode.CONFIGURATION,
                 "there is no data to restore: "
-                        + (choice.wish().goesBack() || !request.until().isLatest() ? "" : "no node has any, and ")
+                        + (choice.criteria().goesBack() || !request.until().isLatest() ? "" : "no node has any, and ")
                         + store + damaged);
     }
 
-    private Source named(Survey survey, Observation seen) throws CommandFailed, IOException {
+    private Source named(DataInventory inventory, Observation seen) throws CommandFailed, IOException {
         String name = request.source();
         if (name.equals("-") || request.location().isPresent()) {
             return given();
         }
-        Optional<Source> found = survey.find(name);
+        Optional<Source> found = inventory.find(name);
         if (found.isPresent()) {
             refuse(found.get().candidate().whyOutOfReach());
             return found.get();
@@ -228,8 +230,9 @@ record RestorePlanner(
     }
 
     /** If the data cannot be used, the failure offers the next best. */
-    private Preparation.Prepared prepare(Source source, DataChoice choice, Survey survey) throws CommandFailed {
-        ReplayPlan replay = new ReplayPlan(choice.wish(), request);
+    private Preparation.Prepared prepare(Source source, DataChoice choice, DataInventory inventory)
+            throws CommandFailed {
+        ReplayPlan replay = new ReplayPlan(choice.criteria(), request);
         try {
             return new Preparation(site, tool, workspace, policy, replay)
                     .prepare(
@@ -243,7 +246,7 @@ record RestorePlanner(
                             && source.candidate().version().cluster().isPresent()
                     ? ". To begin with the snapshot before it, add --revision "
                             + (snapshot.version().revision() - 1)
-                    : new Alternative(choice, survey).to(source, e);
+                    : new Alternative(choice, inventory).to(source, e);
             throw new CommandFailed(source.exitCodeOf(e), FileErrors.describe(e) + ". Nothing was changed" + offer);
         }
     }

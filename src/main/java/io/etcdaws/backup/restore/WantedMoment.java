@@ -1,6 +1,6 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Catalog;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Turns what the operator has typed into the moment that chooses the data. See {@link Dating}. */
+/** Turns what the operator has typed into the moment that chooses the data. See {@link RevisionFinder}. */
 record WantedMoment(Snapshots snapshots, Instant now, Optional<Confirmed> serving, Consumer<String> progress) {
     Moment resolve(Moment typed) throws IOException, CommandFailed {
         if (typed.time().isPresent()) {
@@ -21,9 +21,9 @@ record WantedMoment(Snapshots snapshots, Instant now, Optional<Confirmed> servin
         long revision = typed.revision().orElse(Long.MAX_VALUE);
         if (serving.isPresent() && revision <= serving.get().revision()) {
             try {
-                Dating.awaitRecorded(snapshots.changesOf(serving.get().cluster()), revision, progress);
+                RevisionFinder.awaitRecorded(snapshots.changesOf(serving.get().cluster()), revision, progress);
             } catch (IOException e) {
-                // The survey reports it.
+                // The inventory reports it.
             }
         }
         return typed;
@@ -32,9 +32,9 @@ record WantedMoment(Snapshots snapshots, Instant now, Optional<Confirmed> servin
     private Moment prove(Instant time) throws IOException, CommandFailed {
         Catalog catalog = snapshots.catalog();
         try {
-            return new Dating(snapshots, catalog.readable(), now, serving)
-                    .prove(time, Dating.FOR_THE_RECORDER, progress);
-        } catch (Dating.Unproven e) {
+            return new RevisionFinder(snapshots, catalog.readable(), now, serving)
+                    .prove(time, RevisionFinder.FOR_THE_RECORDER, progress);
+        } catch (RevisionFinder.Unproven e) {
             boolean tooEarly = catalog.problem().isEmpty()
                     && catalog.readable().stream().allMatch(it -> it.takenAt().isAfter(time));
             throw new CommandFailed(

@@ -2,7 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.etcdaws.backup.rules.EarlierSnapshots;
+import io.etcdaws.backup.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.Retention;
 import io.etcdaws.backup.rules.SnapshotPoint;
@@ -311,10 +311,10 @@ public final class Snapshots {
     }
 
     /** The snapshots that an earlier group of this name has left, if the cluster that serves or forms now began without their data. */
-    public Optional<EarlierSnapshots> earlier(Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now)
+    public Optional<OrphanedSnapshots> orphaned(Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now)
             throws IOException {
-        return EarlierSnapshots.mayExist(list(), serving, tag, now)
-                ? EarlierSnapshots.among(catalog().revisions(), serving)
+        return OrphanedSnapshots.mayExist(list(), serving, tag, now)
+                ? OrphanedSnapshots.among(catalog().revisions(), serving)
                 : Optional.empty();
     }
 

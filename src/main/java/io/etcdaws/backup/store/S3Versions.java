@@ -42,7 +42,7 @@ public final class S3Versions {
 
     /** The store as it was at that time. It can only be read. */
     public SnapshotStore asOf(Instant time) {
-        return new EarlierStore(store, this, time);
+        return new StoreAsOf(store, this, time);
     }
 
     /** Passes on the versions of the files whose names begin with one text and go on above another, by name, while the visitor returns true. */

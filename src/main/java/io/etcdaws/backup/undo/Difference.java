@@ -51,7 +51,7 @@ public final class Difference {
 
     /** Changes nothing. It can be used until the scratch directory is closed. */
     public static Difference find(
-            Request request, KeySpace etcd, Optional<Backup> backup, Scratch scratch, Consumer<String> progress)
+            Request request, KeySpace etcd, Optional<ClusterBackup> backup, Scratch scratch, Consumer<String> progress)
             throws IOException, CommandFailed {
         Past past = new Past.Reader(etcd, backup, request.selection(), scratch, progress).read(request.revision());
         Difference difference = new Difference(request, past, scratch.newFile());

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.undo.Escapes;
@@ -56,7 +56,7 @@ public final class History {
     }
 
     /** The time only applies to recorded changes. */
-    public void list(Optional<Backup> backup, Optional<KeySpace> etcd, Instant since, Scratch scratch)
+    public void list(Optional<ClusterBackup> backup, Optional<KeySpace> etcd, Instant since, Scratch scratch)
             throws IOException {
         Optional<ChangePortions> changes = backup.map(it -> new ChangePortions(it.changes(), scratch));
         OptionalLong recorded = changes.isPresent()
@@ -65,7 +65,7 @@ public final class History {
         if (recorded.isEmpty()) {
             note("there are no times, because "
                     + backup.map(it -> "no changes are recorded in " + it.changes())
-                            .orElse(Backup.NO_LOCATION) + ". So --since has no effect");
+                            .orElse(ClusterBackup.NO_LOCATION) + ". So --since has no effect");
         }
         if (etcd.isPresent()) {
             listFromEtcd(
@@ -89,16 +89,16 @@ public final class History {
     }
 
     /** Returns the last recorded revision. */
-    private OptionalLong listRecorded(Backup backup, Optional<KeySpace> etcd, ChangePortions changes, Instant since)
-            throws IOException {
+    private OptionalLong listRecorded(
+            ClusterBackup backup, Optional<KeySpace> etcd, ChangePortions changes, Instant since) throws IOException {
         Optional<ChangeFile> first = backup.changes().first();
         if (first.isEmpty()) {
             return OptionalLong.empty();
         }
 
-        Dating dating = backup.dating(
+        RevisionFinder finder = backup.finder(
                 Instant.now(), etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty());
-        long start = start(dating, since, first.get().first() - 1);
+        long start = start(finder, since, first.get().first() - 1);
         changes.files().suspectBetween(start, Long.MAX_VALUE).forEach(mark -> note(Provenance.describeSuspect(mark)));
         return OptionalLong.of(listAfter(start, changes));
     }
@@ -115,14 +115,14 @@ public final class History {
     }
 
     /** The revision after which the list begins. People look here after a refusal, so an unproven time only makes it begin earlier. */
-    private long start(Dating dating, Instant since, long earliest) {
+    private long start(RevisionFinder finder, Instant since, long earliest) {
         long start;
         String said = "changes since " + since + "; --since goes further back";
         try {
-            start = dating.prove(since.minusMillis(1), Duration.ZERO, this::note)
+            start = finder.prove(since.minusMillis(1), Duration.ZERO, this::note)
                     .revision()
                     .orElseThrow();
-        } catch (Dating.Unproven e) {
+        } catch (RevisionFinder.Unproven e) {
             start = e.before();
             said = "changes after revision " + start + ", the last that is proven to be before " + since
                     + "; --since goes further back";

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.undo.Selection;
@@ -33,7 +33,11 @@ import org.apache.pekko.util.ByteString;
 record Past(PastKeys keys, String source) {
     /** Reads etcd's own history, or else the backup. */
     record Reader(
-            KeySpace etcd, Optional<Backup> backup, Selection selection, Scratch scratch, Consumer<String> progress) {
+            KeySpace etcd,
+            Optional<ClusterBackup> backup,
+            Selection selection,
+            Scratch scratch,
+            Consumer<String> progress) {
         Past read(long revision) throws IOException, CommandFailed {
             try {
                 PastKeys keys = new PastKeys(selection, scratch);
@@ -43,13 +47,13 @@ record Past(PastKeys keys, String source) {
                 if (backup.isEmpty()) {
                     throw new CommandFailed(
                             ExitCode.REFUSED,
-                            e.getMessage() + ", and there is no backup to read it from: " + Backup.NO_LOCATION);
+                            e.getMessage() + ", and there is no backup to read it from: " + ClusterBackup.NO_LOCATION);
                 }
                 return readBackup(backup.get(), revision);
             }
         }
 
-        private Past readBackup(Backup from, long revision) throws IOException, CommandFailed {
+        private Past readBackup(ClusterBackup from, long revision) throws IOException, CommandFailed {
             List<Snapshot> choice = SnapshotChoice.forRevision(revision, from.snapshots(), Snapshot::revision);
             Set<String> obstacles = new LinkedHashSet<>();
             for (Snapshot snapshot : choice) {
@@ -70,7 +74,7 @@ record Past(PastKeys keys, String source) {
                     "etcd has compacted revision " + revision + ", and the backup does not have it: " + why);
         }
 
-        private Past readSnapshot(Backup from, Snapshot snapshot, long revision) throws IOException {
+        private Past readSnapshot(ClusterBackup from, Snapshot snapshot, long revision) throws IOException {
             scratch.requireSpace(snapshot.size());
             Path file = scratch.directory().resolve("snapshot.db");
             try (InputStream data = from.all().open(snapshot)) {
@@ -100,8 +104,8 @@ record Past(PastKeys keys, String source) {
             return new Past(keys, "snapshot " + snapshot.point() + " and the recorded changes");
         }
 
-        private void addChanges(Backup from, long after, long revision, PastKeys keys) throws IOException {
-            Dating.awaitRecorded(from.changes(), revision, progress);
+        private void addChanges(ClusterBackup from, long after, long revision, PastKeys keys) throws IOException {
+            RevisionFinder.awaitRecorded(from.changes(), revision, progress);
             List<ChangeFile> suspect = from.changes().suspectBetween(after, revision);
             if (!suspect.isEmpty()) {
                 throw new Unusable(Provenance.describeSuspect(suspect.get(0)));

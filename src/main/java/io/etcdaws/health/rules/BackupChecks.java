@@ -36,7 +36,7 @@ record BackupChecks(Facts facts, Policy.Role role, Checklist list) {
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             list.fail("snapshots", "this cluster has no snapshot yet", "etcd-aws snapshot save");
         }
-        stored.earlier().ifPresent(earlier -> list.fail("snapshots", earlier.finding(), earlier.fix()));
+        stored.orphaned().ifPresent(earlier -> list.fail("snapshots", earlier.finding(), earlier.fix()));
         list.end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
         list.end(
                 "changes",

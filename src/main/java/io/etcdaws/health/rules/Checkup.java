@@ -1,7 +1,7 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.EarlierSnapshots;
+import io.etcdaws.backup.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.model.Condition;
@@ -62,7 +62,7 @@ public final class Checkup {
     public record Stored(
             Backups backups,
             Optional<Instant> lastDrill,
-            Optional<EarlierSnapshots> earlier,
+            Optional<OrphanedSnapshots> orphaned,
             Optional<RecordingHealth> recording,
             Optional<Check> bucket,
             Optional<String> problem) {

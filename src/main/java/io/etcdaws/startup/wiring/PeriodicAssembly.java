@@ -2,7 +2,7 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.drill.LocalDrill;
 import io.etcdaws.backup.jobs.BackupStore;
-import io.etcdaws.backup.jobs.EarlierSnapshotsWarning;
+import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.SnapshotStores;
@@ -167,7 +167,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                 settings,
                 clock,
                 any -> client,
-                EarlierSnapshotsWarning.besides(
+                OrphanedSnapshotsWarning.besides(
                         RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs)),
                         settings,
                         system),

@@ -1,6 +1,6 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.backup.jobs.EarlierSnapshotsWarning;
+import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
 import io.etcdaws.membership.Assembly;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RoundListener;
@@ -40,7 +40,7 @@ public final class ReconcilerRunner {
     public static RunResult runOnce(Settings settings) throws Exception {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
-            RoundListener rounds = EarlierSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
+            RoundListener rounds = OrphanedSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
             return Assembly.of(settings, rounds, new OpenConditions()).reconciler(result);
         });
         return run(settings.start(reconciler), new Reconciler.Finish(), false, result);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -40,7 +40,7 @@ class ProvenTimesTest {
             for (Instant time : truth.keySet()) {
                 try {
                     assertProven(time);
-                } catch (Dating.Unproven e) {
+                } catch (RevisionFinder.Unproven e) {
                     assertTrue(e.before() <= truth.getOrDefault(time, 0L), e::toString);
                 }
             }
@@ -65,25 +65,26 @@ class ProvenTimesTest {
         return truth.lastKey();
     }
 
-    private Moment prove(Instant time) throws IOException, Dating.Unproven {
+    private Moment prove(Instant time) throws IOException, RevisionFinder.Unproven {
         Optional<Confirmed> serving = Optional.of(cluster.etcd.confirmed()).filter(it -> serves);
-        return new Dating(cluster.snapshots, cluster.snapshots.catalog().readable(), cluster.clock.instant(), serving)
+        return new RevisionFinder(
+                        cluster.snapshots, cluster.snapshots.catalog().readable(), cluster.clock.instant(), serving)
                 .prove(time, Duration.ZERO, line -> {});
     }
 
-    private void assertProven(Instant... times) throws IOException, Dating.Unproven {
+    private void assertProven(Instant... times) throws IOException, RevisionFinder.Unproven {
         for (Instant time : times) {
             assertEquals(truth.get(time), prove(time).revision().orElseThrow(), time::toString);
         }
     }
 
-    private void assertAllProven() throws IOException, Dating.Unproven {
+    private void assertAllProven() throws IOException, RevisionFinder.Unproven {
         assertProven(truth.keySet().toArray(Instant[]::new));
     }
 
     private void assertRefused(Instant time, String pattern) {
         String why = String.valueOf(
-                assertThrows(Dating.Unproven.class, () -> prove(time)).getMessage());
+                assertThrows(RevisionFinder.Unproven.class, () -> prove(time)).getMessage());
         assertTrue(why.matches(".*" + pattern + ".*"), why);
     }
 

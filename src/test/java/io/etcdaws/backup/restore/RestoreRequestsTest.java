@@ -181,7 +181,7 @@ class RestoreRequestsTest {
                     .choose(site.observe());
             assertEquals(
                     until.isLatest(),
-                    chosen.survey()
+                    chosen.inventory()
                             .lastChangesAfter(chosen.source().candidate())
                             .isEmpty());
             return chosen;

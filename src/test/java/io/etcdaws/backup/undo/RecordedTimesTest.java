@@ -41,12 +41,12 @@ class RecordedTimesTest {
 
     private final FakeKeys etcd = new FakeKeys();
     private final Path store;
-    private final Backup backup;
+    private final ClusterBackup backup;
     private final Scratch scratch;
 
     RecordedTimesTest(@TempDir Path directory) throws IOException {
         store = directory.resolve("store");
-        backup = new Backup(Snapshots.of(new DirectoryStore(store), "etcd"), CLUSTER);
+        backup = new ClusterBackup(Snapshots.of(new DirectoryStore(store), "etcd"), CLUSTER);
         scratch = new Scratch(directory);
         IntStream.rangeClosed(2, 12).forEach(revision -> etcd.put("/a/" + revision, "secret"));
         describeSnapshot(CLUSTER, 2);

@@ -111,7 +111,7 @@ class UndoTest {
         etcd.compacted = 5;
 
         assertEquals(
-                "etcd has compacted revision 4, and there is no backup to read it from: " + Backup.NO_LOCATION,
+                "etcd has compacted revision 4, and there is no backup to read it from: " + ClusterBackup.NO_LOCATION,
                 assertThrows(CommandFailed.class, () -> since(4, false)).getMessage());
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.EarlierSnapshots;
+import io.etcdaws.backup.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.rules.SnapshotTurn;
@@ -49,7 +49,7 @@ class CheckupTest {
     private Optional<String> problem = Optional.empty();
     private Optional<String> failedDrill = Optional.empty();
     private Map<MemberId, Set<MemberId>> connections = Map.of();
-    private Optional<EarlierSnapshots> earlier = Optional.empty();
+    private Optional<OrphanedSnapshots> orphaned = Optional.empty();
     private Optional<List<Condition>> open = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
@@ -83,7 +83,7 @@ class CheckupTest {
                                 Optional.empty(),
                                 failedDrill),
                         Optional.of(lastDrill),
-                        earlier,
+                        orphaned,
                         recording,
                         Optional.empty(),
                         problem),
@@ -184,7 +184,7 @@ class CheckupTest {
 
     @Test
     void namesTheSnapshotsOfAnEarlierGroup() {
-        earlier = SnapshotId.parse("a1/2025-12-01T113000Z").map(id -> new EarlierSnapshots(id, 500));
+        orphaned = SnapshotId.parse("a1/2025-12-01T113000Z").map(id -> new OrphanedSnapshots(id, 500));
         assertFails(scene(), "snapshots: etcd-aws snapshot restore a1/2025-12-01T113000Z");
     }
 

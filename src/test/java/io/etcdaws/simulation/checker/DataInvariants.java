@@ -183,11 +183,11 @@ public record DataInvariants(Simulation world) {
     final class ARestoreTakesTheNewestData extends Invariant {
         @Override
         public void choosesData(Candidate data, DataChoice choice) {
-            DataChoice.Wish wish = choice.wish();
-            boolean wanted = wish.named()
-                    || wish.goesBack()
-                    || wish.acceptsLoss()
-                    || !wish.until().isLatest();
+            DataChoice.Criteria criteria = choice.criteria();
+            boolean wanted = criteria.named()
+                    || criteria.goesBack()
+                    || criteria.acceptsLoss()
+                    || !criteria.until().isLatest();
             DataVersion chosen = data.version();
             Observation seen = choice.seen();
             for (SimulatedInstance machine : world.machines()) {
@@ -198,7 +198,7 @@ public record DataInvariants(Simulation world) {
                         && chosen.cluster().equals(Optional.of(disk.cluster))
                         && disk.committed.state().keys().revision() > chosen.revision();
                 // With --replace, the operator gives up the data of nodes that hang.
-                boolean givenUp = wish.replace() && seen.peers().get(machine.address) instanceof PeerState.Silent;
+                boolean givenUp = criteria.replace() && seen.peers().get(machine.address) instanceof PeerState.Silent;
                 if (newer
                         && machine.runs()
                         && !wanted
@@ -206,7 +206,7 @@ public record DataInvariants(Simulation world) {
                         && !world.excusedBy.beingOutside(machine)
                         && !world.excusedBy.movedData(machine)
                         && !world.excuses(
-                                Excuse.WRITE_DURING_REPLACE, wish.replace() && isRecent(chosen.revision() + 1))
+                                Excuse.WRITE_DURING_REPLACE, criteria.replace() && isRecent(chosen.revision() + 1))
                         && !world.excuses(
                                 Excuse.LATE_RECOVERY,
                                 world.disturbedSince(world.time.now() - MAX_AGE) && isRecent(chosen.revision() + 1))) {

@@ -1,13 +1,13 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.undo.Prefix;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.undo.Backup;
+import io.etcdaws.backup.undo.ClusterBackup;
 import io.etcdaws.backup.undo.Difference;
 import io.etcdaws.backup.undo.Scratch;
 import io.etcdaws.backup.undo.Undo;
@@ -86,11 +86,12 @@ public final class DryRun extends SimulatedSite {
         }
         Question question = new Question(world, moment);
         KeysCopy etcd = new KeysCopy(present % 2 == 0 ? state.keys().compact(present) : state.keys());
-        Optional<Backup> backup = snapshots(seen).map(it -> new Backup(it, state.cluster()));
+        Optional<ClusterBackup> backup = snapshots(seen).map(it -> new ClusterBackup(it, state.cluster()));
         try (Scratch scratch = new Scratch(directory)) {
             long revision = moment.time().isPresent()
                     ? backup.orElseThrow()
-                            .revisionAt(moment.time().get(), now(), present, Dating.FOR_THE_RECORDER, line -> {})
+                            .revisionAt(
+                                    moment.time().get(), now(), present, RevisionFinder.FOR_THE_RECORDER, line -> {})
                     : moment.revision().orElseThrow();
             Difference difference = Difference.find(
                     new Difference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});

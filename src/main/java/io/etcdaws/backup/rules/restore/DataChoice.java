@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Decides which data a restore uses. It never takes older data in silence: it names all that is newer, and without a cluster that serves,
  * {@code latest} refuses to lose any of it.
  */
-public record DataChoice(Wish wish, KnownData known, Observation seen) {
+public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     public static final String ACCEPT_LOSS = "--accept-data-loss";
 
     /**
@@ -34,7 +34,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
      * @param goesBack whether a cluster that serves is replaced, see {@link #goesBack}
      * @param replace whether {@code --replace} was given, which gives up the data of nodes that hang
      */
-    public record Wish(boolean named, Moment until, boolean goesBack, boolean replace, boolean acceptsLoss) {
+    public record Criteria(boolean named, Moment until, boolean goesBack, boolean replace, boolean acceptsLoss) {
         /** With {@code --replace} alone, people go back to the last snapshot. The changes after it have the mistake. */
         public boolean takesChanges() {
             return !named && !(goesBack && until.isLatest());
@@ -73,7 +73,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         Optional<Candidate> latest = latestSnapshot();
         for (Candidate live : known.candidates()) {
             boolean usable = live.kind() == Kind.DATABASE || live.kind() == Kind.RUNNING_MEMBER;
-            if (usable && !wish.isDeliberate() && latest.stream().allMatch(best -> isNewer(live, best))) {
+            if (usable && !criteria.isDeliberate() && latest.stream().allMatch(best -> isNewer(live, best))) {
                 latest = Optional.of(live);
             }
         }
@@ -83,14 +83,14 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     /** Whether changes that were recorded up to a revision may be better than all that runs or lies on a disk, which needs no replay. */
     public boolean needsChanges(Candidate snapshot, long lastRecorded) {
         Candidate replayed = snapshot.withChanges(lastRecorded, Optional.empty());
-        return !wish.until().isLatest()
+        return !criteria.until().isLatest()
                 || latest().filter(best -> best.isStored() || isNewer(replayed, best))
                         .isPresent();
     }
 
     /** The latest data in the store. */
     public Optional<Candidate> latestSnapshot() {
-        return latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), wish.until(), seen.tag());
+        return latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), criteria.until(), seen.tag());
     }
 
     /** The tag of that group is not known. */
@@ -120,7 +120,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .anyMatch(tag -> data.version().cluster().filter(tag::names).isPresent());
         return data.kind() == Kind.SNAPSHOT
                 || data.kind() == Kind.CHANGES
-                || (data.kind() == Kind.BEFORE_RESTORE && survived && !wish.isDeliberate());
+                || (data.kind() == Kind.BEFORE_RESTORE && survived && !criteria.isDeliberate());
     }
 
     private static Optional<Candidate> highestOf(Stream<Candidate> data) {
@@ -149,7 +149,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 ? "Later changes that will be lost: "
                 : "Data that will be replaced: ";
         newerThan(chosen).forEach(newer -> lines.add(lost + newer));
-        if (wish.goesBack() && newerThan(chosen).findAny().isEmpty()) {
+        if (criteria.goesBack() && newerThan(chosen).findAny().isEmpty()) {
             lines.add("The cluster serves. Whatever it has that is not in this data will be lost");
         }
         if (chosen.kind() == Kind.DATABASE && isCorrupt(seen)) {
@@ -169,11 +169,11 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
 
     /** A cluster that cannot be listed is reported as such. */
     private Optional<MissingSnapshots.Finding> missingAfter(Candidate chosen) {
-        boolean isHidden = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
+        boolean isHidden = known.whyHiddenMayBeLater(chosen, criteria.until().time(), seen.tag())
                 .isPresent();
-        return wish.named() || isHidden
+        return criteria.named() || isHidden
                 ? Optional.empty()
-                : new MissingSnapshots(known, seen.tag(), wish.until()).after(chosen.version());
+                : new MissingSnapshots(known, seen.tag(), criteria.until()).after(chosen.version());
     }
 
     private Optional<Candidate> suspectAfter(Candidate chosen) {
@@ -183,7 +183,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     private Stream<Candidate> suspects() {
         return known.candidates().stream()
                 .filter(it -> it.kind() == Kind.SUSPECT)
-                .filter(it -> wish.until().includes(it.version()));
+                .filter(it -> criteria.until().includes(it.version()));
     }
 
     private String distrust(Candidate suspect) {
@@ -194,7 +194,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     /** All that runs or lies on a disk, and the newest snapshot. */
     private Stream<Candidate> newerThan(Candidate chosen) {
         Stream<Candidate> live = known.candidates().stream().filter(it -> !it.isStored());
-        Stream<Candidate> stored = new DataChoice(new Wish(false, Moment.LATEST, false, false, false), known, seen)
+        Stream<Candidate> stored = new DataChoice(new Criteria(false, Moment.LATEST, false, false, false), known, seen)
                 .latestSnapshot().stream();
         return Stream.concat(live, stored).filter(it -> isNewer(it, chosen));
     }
@@ -202,7 +202,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     /** A group that was created again has a new tag, which does not know the cluster that had the data. */
     private Optional<Candidate> forgotten(Candidate chosen) {
         return highestOf(known.candidates().stream()
-                .filter(it -> it.kind() == Kind.SNAPSHOT && !wish.named())
+                .filter(it -> it.kind() == Kind.SNAPSHOT && !criteria.named())
                 .filter(it -> !it.version().cluster().equals(chosen.version().cluster()))
                 .filter(it -> !it.version().isKnownTo(seen.tag()))
                 .filter(it -> it.version().revision() > chosen.version().revision()));
@@ -210,23 +210,24 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
 
     /** Why this data must not be restored, with the way out; empty if it may. */
     public Optional<String> objection(Candidate chosen) {
-        if (wish.named() || wish.acceptsLoss()) {
+        if (criteria.named() || criteria.acceptsLoss()) {
             return Optional.empty();
         }
-        Optional<String> why = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
-                .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen))
+        Optional<String> why = known.whyHiddenMayBeLater(
+                        chosen, criteria.until().time(), seen.tag())
+                .or(() -> criteria.isDeliberate() ? Optional.empty() : loss(chosen))
                 // A cluster that serves is saved before it is replaced.
                 .or(() -> missingAfter(chosen)
-                        .filter(it ->
-                                it.proven() && !(wish.goesBack() && wish.until().isLatest()))
+                        .filter(it -> it.proven()
+                                && !(criteria.goesBack() && criteria.until().isLatest()))
                         .map(it -> it.why() + ". Check snapshot.location, and put that cluster's snapshots back"));
         return why.map(it -> withWayOut(it, chosen));
     }
 
     /** The same for a member of its cluster that was detached, or that is missing from an answer of AWS. */
     public Optional<String> objection(Candidate chosen, Address outside, long revision) {
-        if (wish.isDeliberate()
-                || wish.acceptsLoss()
+        if (criteria.isDeliberate()
+                || criteria.acceptsLoss()
                 || revision <= chosen.version().revision()) {
             return Optional.empty();
         }
@@ -245,7 +246,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     /** If there is no {@link #latest} data: why that may not be the whole truth. */
     public Optional<String> whyNoneIsUsable() {
         return highestOf(known.candidates().stream()
-                        .filter(it -> it.kind() == Kind.OUT_OF_REACH && !wish.isDeliberate()))
+                        .filter(it -> it.kind() == Kind.OUT_OF_REACH && !criteria.isDeliberate()))
                 .flatMap(Candidate::whyOutOfReach)
                 .or(() -> highestOf(suspects()).map(this::distrust))
                 .or(() -> known.whyIncomplete()
@@ -269,7 +270,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .orElse(List.of());
         List<Instance> unread = known.unreadInstances(chosen, seen).stream()
                 .filter(instance -> !fenced.contains(instance.id()))
-                .filter(instance -> !wish.replace()
+                .filter(instance -> !criteria.replace()
                         || seen.etcdOn(instance).filter(PeerState::isQuiet).isPresent())
                 .toList();
         return unread.isEmpty()
@@ -281,7 +282,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
 
     /** Data that has got later changes since the plan was made, although the operator wants the latest. */
     public Optional<Candidate> overtaking(Candidate chosen, Supplier<List<Candidate>> running) {
-        if (wish.isDeliberate()) {
+        if (criteria.isDeliberate()) {
             return Optional.empty();
         }
         return running.get().stream()
@@ -293,9 +294,9 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
 
     /** The data to offer if the chosen one proves to be damaged. */
     public Optional<Candidate> nextAfter(Candidate damaged) {
-        Wish next = new Wish(false, wish.until(), wish.goesBack(), wish.replace(), false);
+        Criteria next = new Criteria(false, criteria.until(), criteria.goesBack(), criteria.replace(), false);
         List<Candidate> older = known.without(damaged).candidates().stream()
-                .filter(it -> !wish.named() || !isNewer(it, damaged))
+                .filter(it -> !criteria.named() || !isNewer(it, damaged))
                 .toList();
         return new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen).latest();
     }
@@ -305,8 +306,8 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         if (earlier.kind() != Kind.SNAPSHOT) {
             return Optional.empty();
         }
-        return wish.takesChanges()
-                ? Optional.of(wish.until())
+        return criteria.takesChanges()
+                ? Optional.of(criteria.until())
                 : Optional.of(Moment.atRevision(damaged.version().revision()))
                         .filter(it -> damaged.version()
                                 .cluster()
@@ -330,7 +331,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     }
 
     private String command(String source) {
-        return "etcd-aws snapshot restore " + source + (wish.replace() ? " --replace" : "");
+        return "etcd-aws snapshot restore " + source + (criteria.replace() ? " --replace" : "");
     }
 
     private static String ids(List<Instance> instances) {

@@ -31,8 +31,8 @@ public final class SnapshotLoss {
 
     /** Why older data must not stand in for the latest; empty if somebody agrees to that. */
     public static Optional<String> objection(
-            Candidate chosen, boolean latestIsLost, DataChoice.Wish wish, boolean confirmedInAdvance) {
-        return latestIsLost && !wish.mayReplayInDoubt(confirmedInAdvance)
+            Candidate chosen, boolean latestIsLost, DataChoice.Criteria criteria, boolean confirmedInAdvance) {
+        return latestIsLost && !criteria.mayReplayInDoubt(confirmedInAdvance)
                 ? Optional.of("the newest files of the backup are lost. Nothing was changed. To take " + chosen
                         + " anyway, add " + DataChoice.ACCEPT_LOSS)
                 : Optional.empty();

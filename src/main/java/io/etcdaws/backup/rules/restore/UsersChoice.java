@@ -54,7 +54,7 @@ public record UsersChoice(Candidate data, List<String> warnings) {
     /** A replay has the users of its snapshot, so data with a lower revision can have later ones. */
     private static List<Candidate> rivalsOf(Candidate chosen, DataChoice choice) {
         return choice.known().candidates().stream()
-                .filter(it -> !choice.wish().isDeliberate() && !it.isStored() && !it.equals(chosen))
+                .filter(it -> !choice.criteria().isDeliberate() && !it.isStored() && !it.equals(chosen))
                 .filter(it ->
                         it.version().cluster().filter(chosen.version()::isOf).isPresent())
                 .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == Candidate.Kind.CHANGES)

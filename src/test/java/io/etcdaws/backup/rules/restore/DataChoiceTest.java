@@ -62,8 +62,8 @@ class DataChoiceTest {
 
     private DataChoice choice() {
         boolean goesBack = DataChoice.goesBack(replace, false, seen());
-        DataChoice.Wish wish = new DataChoice.Wish(false, until, goesBack, replace, acceptsLoss);
-        return new DataChoice(wish, new KnownData(candidates, Map.of(), unlisted, gaps, firstChanges), seen());
+        DataChoice.Criteria criteria = new DataChoice.Criteria(false, until, goesBack, replace, acceptsLoss);
+        return new DataChoice(criteria, new KnownData(candidates, Map.of(), unlisted, gaps, firstChanges), seen());
     }
 
     private Candidate stored(Kind kind, long cluster, long revision) {

@@ -1,10 +1,11 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.restore.BackupUrl;
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.SnapshotLoss;
+import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.LostFiles;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.S3Versions;
@@ -32,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells the operator about {@code --as-of}: what it does if it is given, and otherwise that the backup has lost files. */
-record EarlierBackup(Session session) {
+record AsOfAdvice(Session session) {
 
-    private static final Logger log = LoggerFactory.getLogger(EarlierBackup.class);
+    private static final Logger log = LoggerFactory.getLogger(AsOfAdvice.class);
 
     /** A store that hangs must not delay a restore. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -85,10 +86,10 @@ record EarlierBackup(Session session) {
                 ((request.isLatest() && chosen.isStored()) || request.location().isPresent())
                         && request.until().isLatest()
                         && request.asOf().isEmpty();
-        DataChoice.Wish wish =
-                new DataChoice.Wish(false, request.until(), false, request.replace(), request.acceptsLoss());
+        DataChoice.Criteria criteria =
+                new DataChoice.Criteria(false, request.until(), false, request.replace(), request.acceptsLoss());
         Optional<String> objection =
-                SnapshotLoss.objection(chosen, wantsLatest && isLatestKnownToBeLost(), wish, request.confirmed());
+                SnapshotLoss.objection(chosen, wantsLatest && isLatestKnownToBeLost(), criteria, request.confirmed());
         if (objection.isPresent()) {
             throw new CommandFailed(ExitCode.REFUSED, objection.get());
         }

@@ -21,14 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Warns before an empty cluster forms in a group that has snapshots. No round waits for it, because the store may be down. */
-public final class EarlierSnapshotsWarning implements RoundListener {
-    private static final Logger log = LoggerFactory.getLogger(EarlierSnapshotsWarning.class);
+public final class OrphanedSnapshotsWarning implements RoundListener {
+    private static final Logger log = LoggerFactory.getLogger(OrphanedSnapshotsWarning.class);
 
     private final Settings settings;
     private final ActorSystem<?> system;
     private boolean started;
 
-    private EarlierSnapshotsWarning(Settings settings, ActorSystem<?> system) {
+    private OrphanedSnapshotsWarning(Settings settings, ActorSystem<?> system) {
         this.settings = settings;
         this.system = system;
     }
@@ -37,7 +37,7 @@ public final class EarlierSnapshotsWarning implements RoundListener {
     public static RoundListener besides(RoundListener other, Settings settings, ActorSystem<?> system) {
         return settings.snapshots().location().isEmpty() || settings.reconcile().mode() == Mode.PLAN
                 ? other
-                : RoundListener.all(List.of(other, new EarlierSnapshotsWarning(settings, system)));
+                : RoundListener.all(List.of(other, new OrphanedSnapshotsWarning(settings, system)));
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class EarlierSnapshotsWarning implements RoundListener {
         try (SnapshotStore store =
                 SnapshotStores.open(location, settings, seen.self().region(), system)) {
             Snapshots.of(store, seen.group().name())
-                    .earlier(Optional.empty(), seen.tag(), Instant.now())
+                    .orphaned(Optional.empty(), seen.tag(), Instant.now())
                     .ifPresent(earlier -> log.warn("this group is about to form an empty cluster: {}", earlier));
         } catch (IOException | RuntimeException e) {
             // The job for snapshots reports a store that fails, and looks again.

@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Finds all data of the group: in the store, on this node's disk, and on the other nodes. What is broken does not hide the rest. */
-final class Survey {
+final class DataInventory {
     private static final String OWN = "this node's own data";
 
     private final Site site;
@@ -52,7 +52,8 @@ final class Survey {
     private final List<DataVersion> firstChanges = new ArrayList<>();
     private Optional<IOException> storeFailure = Optional.empty();
 
-    Survey(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen) throws IOException {
+    DataInventory(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen)
+            throws IOException {
         this.site = site;
         this.tool = tool;
         this.data = data;
@@ -67,11 +68,11 @@ final class Survey {
     /** Adds the latest snapshot with the changes that were recorded after it, if the choice needs them. */
     Optional<Source> addChanges(DataChoice choice) {
         Optional<Candidate> base =
-                choice.latestSnapshot().filter(it -> choice.wish().takesChanges());
+                choice.latestSnapshot().filter(it -> choice.criteria().takesChanges());
         if (base.isEmpty()) {
             return Optional.empty();
         }
-        ReplaySources recorded = recorded(choice.wish().until()).orElseThrow();
+        ReplaySources recorded = recorded(choice.criteria().until()).orElseThrow();
         try {
             long last = recorded.lastAfter(base.get())
                     .map(ChangeFile::last)

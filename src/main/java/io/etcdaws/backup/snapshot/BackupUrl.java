@@ -1,6 +1,5 @@
-package io.etcdaws.backup.restore;
+package io.etcdaws.backup.snapshot;
 
-import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -20,14 +19,14 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
     }
 
     /** The store in which the {@link #lastPart} is; empty for a whole bucket. */
-    Optional<SnapshotStore> parent() {
+    public Optional<SnapshotStore> parent() {
         return url.getPath().matches("/*")
                 ? Optional.empty()
                 : Optional.of(stores.apply(URI.create(text().substring(0, text().lastIndexOf('/') + 1))));
     }
 
     /** Not decoded. */
-    String lastPart() {
+    public String lastPart() {
         return text().substring(text().lastIndexOf('/') + 1);
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class EarlierSnapshotsTest {
+class OrphanedSnapshotsTest {
     private static final Instant NOW = Instant.parse("2026-01-10T12:00:00Z");
 
     /** The cluster a1 has lost its group. b2 formed by accident, and was deleted. */
@@ -40,12 +40,12 @@ class EarlierSnapshotsTest {
         }
         Optional<ClusterId> serving = Optional.ofNullable(cluster).map(ClusterId::parseHex);
 
-        Optional<EarlierSnapshots> found = EarlierSnapshots.among(revisions, serving)
-                .filter(it -> EarlierSnapshots.mayExist(
+        Optional<OrphanedSnapshots> found = OrphanedSnapshots.among(revisions, serving)
+                .filter(it -> OrphanedSnapshots.mayExist(
                         revisions.keySet(), serving, Optional.ofNullable(tag).map(ClusterTag::parse), NOW));
 
         assertEquals(
-                Optional.of(new EarlierSnapshots(id("a1/2026-01-01T110000Z"), 500))
+                Optional.of(new OrphanedSnapshots(id("a1/2026-01-01T110000Z"), 500))
                         .filter(it -> named),
                 found,
                 situation);
@@ -54,7 +54,7 @@ class EarlierSnapshotsTest {
     @Test
     void namesNoSnapshotOfAnEmptyCluster() {
         assertEquals(
-                Optional.empty(), EarlierSnapshots.among(Map.of(id("b2/2026-01-02T120000Z"), 1L), Optional.empty()));
+                Optional.empty(), OrphanedSnapshots.among(Map.of(id("b2/2026-01-02T120000Z"), 1L), Optional.empty()));
     }
 
     private static SnapshotId id(String text) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** A bucket as it was at an earlier time: with the files that were deleted or overwritten since, and without those that were added. */
-final class EarlierStore implements SnapshotStore {
+final class StoreAsOf implements SnapshotStore {
 
     private static final int MOST_REMEMBERED = 5000;
 
@@ -24,7 +24,7 @@ final class EarlierStore implements SnapshotStore {
     /** The versions that were listed last, by name. That saves a listing for each file that is opened. */
     private final Map<String, String> ids = new LinkedHashMap<>();
 
-    EarlierStore(S3Store present, S3Versions versions, Instant time) {
+    StoreAsOf(S3Store present, S3Versions versions, Instant time) {
         this.present = present;
         this.versions = versions;
         this.time = time;

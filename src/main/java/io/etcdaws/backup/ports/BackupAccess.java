@@ -1,6 +1,6 @@
-package io.etcdaws.backup.commands;
+package io.etcdaws.backup.ports;
 
-import io.etcdaws.backup.restore.BackupUrl;
+import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -23,20 +23,20 @@ import java.util.Optional;
 /** Opens the backup that a command reads. */
 public final class BackupAccess {
 
-    static final Option<URI> FROM = Option.of(
+    public static final Option<URI> FROM = Option.of(
             "--from",
             "URL",
             BackupAccess::url,
             "Read the backup at s3://bucket/prefix/GROUP or /directory/GROUP, on any machine and without a cluster.");
 
-    static final Option<TypedTime> AS_OF = Option.of(
+    public static final Option<TypedTime> AS_OF = Option.of(
             "--as-of",
             "TIME",
             TypedTime::parse,
             "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
 
     /** The observation is empty if the backup was opened without its group. */
-    record Opened(Snapshots snapshots, Optional<Observation> seen) {}
+    public record Opened(Snapshots snapshots, Optional<Observation> seen) {}
 
     /** S3 answers there with the region of a bucket. */
     private static final String FIRST_REGION = "us-east-1";
@@ -59,7 +59,7 @@ public final class BackupAccess {
     }
 
     /** The backup that {@code --from} names, or else that of this node's group. */
-    Opened open() throws CommandFailed, IOException {
+    public Opened open() throws CommandFailed, IOException {
         Optional<URI> from = session.invocation().value(FROM);
         if (from.isEmpty()) {
             location();
@@ -75,7 +75,7 @@ public final class BackupAccess {
     }
 
     /** Elsewhere than on an instance, the failure names the option that works there. */
-    Observation observe() throws CommandFailed {
+    public Observation observe() throws CommandFailed {
         try {
             return ClusterAccess.of(session).observe();
         } catch (CommandFailed e) {
@@ -89,14 +89,14 @@ public final class BackupAccess {
     }
 
     /** Empty if no location is configured. */
-    Optional<Snapshots> ofGroup(Observation seen) {
+    public Optional<Snapshots> ofGroup(Observation seen) {
         return session.settings()
                 .snapshots()
                 .location()
                 .map(location -> Snapshots.of(store(location), seen.group().name()));
     }
 
-    SnapshotStore store(URI location) {
+    public SnapshotStore store(URI location) {
         SnapshotStore present = presentStore(location);
         return session.invocation()
                 .value(AS_OF)
@@ -108,7 +108,7 @@ public final class BackupAccess {
     }
 
     /** The configured location of snapshots. */
-    URI location() throws CommandFailed {
+    public URI location() throws CommandFailed {
         String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
         return session.settings()
                 .snapshots()
@@ -117,7 +117,7 @@ public final class BackupAccess {
     }
 
     /** The group's snapshots as they are now, for a command that writes. */
-    Snapshots present(URI location, Observation seen) {
+    public Snapshots present(URI location, Observation seen) {
         return Snapshots.of(presentStore(location), seen.group().name());
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.backup.changes.Dating;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The snapshots and the recorded changes of one cluster. */
-public record Backup(Snapshots all, ClusterId cluster) {
+public record ClusterBackup(Snapshots all, ClusterId cluster) {
     public static final String NO_LOCATION = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION)";
 
     ChangeFiles changes() {
@@ -46,11 +46,11 @@ public record Backup(Snapshots all, ClusterId cluster) {
                             + ". So a clock is wrong, or the cluster has lost writes, and its revisions are not those of the backup. To take the whole cluster back, give the same --at to: etcd-aws snapshot restore latest --replace");
         }
         try {
-            return dating(now, Optional.of(present))
+            return finder(now, Optional.of(present))
                     .prove(time, patience, progress)
                     .revision()
                     .orElseThrow();
-        } catch (Dating.Unproven e) {
+        } catch (RevisionFinder.Unproven e) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     e.getMessage()
@@ -60,8 +60,8 @@ public record Backup(Snapshots all, ClusterId cluster) {
         }
     }
 
-    Dating dating(Instant now, Optional<Long> present) throws IOException {
-        return new Dating(all, snapshots(), now, present.map(it -> new ChangeSource.Confirmed(cluster, it)));
+    RevisionFinder finder(Instant now, Optional<Long> present) throws IOException {
+        return new RevisionFinder(all, snapshots(), now, present.map(it -> new ChangeSource.Confirmed(cluster, it)));
     }
 
     /** Explains that a moment is before all that the backup has. */

@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param best the one with the highest revision, so that an empty cluster in between hides nothing
  */
-public record EarlierSnapshots(SnapshotId best, long revision) {
+public record OrphanedSnapshots(SnapshotId best, long revision) {
     /** A cluster that has served for longer than a weekend is meant to be there. */
     private static final Duration NEW_FOR = Duration.ofDays(3);
 
@@ -35,7 +35,7 @@ public record EarlierSnapshots(SnapshotId best, long revision) {
     }
 
     /** Empty if the serving cluster began at their revision or later, as it does after a restore. */
-    public static Optional<EarlierSnapshots> among(Map<SnapshotId, Long> revisions, Optional<ClusterId> serving) {
+    public static Optional<OrphanedSnapshots> among(Map<SnapshotId, Long> revisions, Optional<ClusterId> serving) {
         long began = revisions.entrySet().stream()
                 .filter(it -> isOf(serving, it.getKey()))
                 .mapToLong(Map.Entry::getValue)
@@ -43,8 +43,8 @@ public record EarlierSnapshots(SnapshotId best, long revision) {
                 .orElse(1);
         return revisions.entrySet().stream()
                 .filter(it -> !isOf(serving, it.getKey()) && it.getValue() > began)
-                .map(it -> new EarlierSnapshots(it.getKey(), it.getValue()))
-                .max(Comparator.comparingLong(EarlierSnapshots::revision)
+                .map(it -> new OrphanedSnapshots(it.getKey(), it.getValue()))
+                .max(Comparator.comparingLong(OrphanedSnapshots::revision)
                         .thenComparing(it -> it.best().at()));
     }
 

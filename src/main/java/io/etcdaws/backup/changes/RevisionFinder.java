@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @param snapshots those of the clusters that may be meant
  * @param serving what a read through a quorum gave after {@code now}, if a cluster serves
  */
-public record Dating(Snapshots store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving) {
+public record RevisionFinder(Snapshots store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving) {
     /** Another node takes over the recording within 15 s. */
     public static final Duration FOR_THE_RECORDER = Duration.ofSeconds(25);
 

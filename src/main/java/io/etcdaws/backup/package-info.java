@@ -1,0 +1,5 @@
+/** Snapshots and recorded changes, and the ways back. All who read a backup ask {@code Backup}. */
+@NullMarked
+package io.etcdaws.backup;
+
+import org.jspecify.annotations.NullMarked;
