@@ -23,7 +23,7 @@ import java.util.Map;
  * Runs one-shot and periodic mode briefly on a loopback address, so that Java can record the classes for the class
  * archive.
  */
-final class Rehearsal {
+public final class Rehearsal {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
