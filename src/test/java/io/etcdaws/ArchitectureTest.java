@@ -123,6 +123,27 @@ class ArchitectureTest {
                         () -> assertTrue(report.contains(sample.getDescription()), sample.getName() + " is allowed")));
     }
 
+    /** The names are from the launchers, images and manifests of the releases. An operator's logback.xml can name the layout. */
+    @Test
+    void releasedClassNamesStillExist() {
+        for (String name :
+                List.of("cli.Main", "cli.Rehearsal", "startup.Main", "startup.Rehearsal", "startup.LauncherSettings")) {
+            assertTrue(
+                    PROGRAM.get(ROOT + name)
+                            .tryGetMethod("main", String[].class)
+                            .isPresent(),
+                    name);
+        }
+        assertTrue(PROGRAM.contain(ROOT + "logging.JsonLayout"));
+    }
+
+    @Test
+    void whoeverUsesABackupAsksOneReader() {
+        assertEquals(Set.of("Backup"), usersOf(".*(FetchedChanges.from|RevisionFinder.<init>)\\(.*"));
+        // The others read the catalog in order to change the backup.
+        assertEquals(Set.of("Backup", "Pruning", "Snapshots"), usersOf(".*Snapshots.catalog.*"));
+    }
+
     @Test
     void onlyChildProcessStartsPrograms() {
         assertEquals(

@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,17 +56,21 @@ public record Assembly(
         CallListener awsCalls,
         Consumer<Credentials> credentialsRead) {
     /** A command observes once, with new connections. On a busy machine, they take seconds. */
-    private static final int PATIENCE_OF_COMMANDS = 4;
+    static final int PATIENCE_OF_COMMANDS = 4;
 
     /** Spreads the rounds of the nodes. */
     private static final double JITTER = 0.1;
 
     /** For a run without jobs, metrics and status. */
-    public static Assembly of(Settings settings, RoundListener rounds, OpenConditions conditions) {
+    public static Assembly of(
+            Settings settings,
+            Function<ActorSystem<?>, HttpEtcdClient> client,
+            RoundListener rounds,
+            OpenConditions conditions) {
         return new Assembly(
                 settings,
                 SystemMonotonicClock.start(),
-                system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
+                client,
                 rounds,
                 conditions,
                 Optional.empty(),
@@ -76,23 +79,35 @@ public record Assembly(
                 credentials -> {});
     }
 
-    public Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> result) {
-        return reconciler(
-                result, settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1, Optional.empty());
-    }
-
     /**
-     * The same with other ways to observe.
+     * How a reconciler observes.
      *
      * @param patience how many probe timeouts a peer has to answer
-     * @param machine replaces the instance metadata
+     * @param scanMaxAge how long an answer of AWS is reused
      */
-    public Behavior<Reconciler.Command> reconciler(
-            CompletableFuture<RunResult> result, int patience, Optional<InstanceMetadata> machine) {
+    record Observing(InstanceMetadata metadata, AwsGroupSource group, int patience, Duration scanMaxAge) {}
+
+    public Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> result) {
+        return reconciler(result, system -> {
+            AwsSettings aws = settings.aws();
+            InstanceMetadata metadata = ImdsClient.create(system, aws);
+            AwsGroupSource group = AwsGroupSource.create(system, aws, awsCalls);
+            // A reload starts another reconciler.
+            result.minimalCompletionStage().whenComplete((outcome, failure) -> group.close());
+            int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
+            return new Observing(metadata, group, patience, aws.scanMaxAge());
+        });
+    }
+
+    Behavior<Reconciler.Command> reconciler(
+            CompletableFuture<RunResult> result, Function<ActorSystem<?>, Observing> observing) {
         return Behaviors.setup(context -> {
             try {
                 return Reconciler.create(
-                        services(context, result, patience, machine), settings.policy(), settings.reconcile(), result);
+                        services(context, observing.apply(context.getSystem())),
+                        settings.policy(),
+                        settings.reconcile(),
+                        result);
             } catch (RuntimeException e) {
                 // Reports the failure itself, not only that the system has stopped.
                 result.completeExceptionally(e);
@@ -101,27 +116,23 @@ public record Assembly(
         });
     }
 
-    private Reconciler.Services services(
-            ActorContext<Reconciler.Command> context,
-            CompletionStage<RunResult> ended,
-            int patience,
-            Optional<InstanceMetadata> machine) {
+    private Reconciler.Services services(ActorContext<Reconciler.Command> context, Observing observing) {
         AwsSettings aws = settings.aws();
         EtcdSettings etcd = settings.etcd();
         HttpEtcdClient etcdClient = client.apply(context.getSystem());
         PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
-        InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(context.getSystem(), aws));
-        AwsGroupSource group = AwsGroupSource.create(context.getSystem(), aws, awsCalls);
-        // A reload starts another reconciler.
-        ended.whenComplete((outcome, failure) -> group.close());
+        InstanceMetadata metadata = observing.metadata();
+        AwsGroupSource group = observing.group();
         return new Reconciler.Services(
                 context.spawn(MetadataReader.create(metadata, aws, new SplittableRandom()), "metadata-reader"),
                 subscriber ->
                         NoticeWatcher.create(metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
                 new Observer.Inputs(
-                        context.spawn(GroupScanner.create(group, aws, clock, new SplittableRandom()), "group-scanner"),
+                        context.spawn(
+                                GroupScanner.create(group, aws, observing.scanMaxAge(), clock, new SplittableRandom()),
+                                "group-scanner"),
                         peer -> PeerProber.create(
-                                etcdClient, peer, etcd.probeTimeout().multipliedBy(patience))),
+                                etcdClient, peer, etcd.probeTimeout().multipliedBy(observing.patience()))),
                 self -> MembershipChanger.create(
                         etcdClient, self.id() + " at " + self.address(), etcd.changeTimeout(), ElapsedTime.OF_MACHINE),
                 group.actions(),

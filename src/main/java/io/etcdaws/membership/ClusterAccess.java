@@ -14,92 +14,93 @@ import io.etcdaws.platform.aws.AwsGroupActions;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingCall;
 import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import io.etcdaws.platform.aws.OutsideMachine;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
-import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
+import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.jobs.OpenConditions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.jspecify.annotations.Nullable;
 
-/** A command's access to the group and its etcd. All methods block. */
+/** A command's access to the group and its etcd, through one reconciler and one set of clients. All methods block. */
 public final class ClusterAccess {
+    private record Running(ActorRef<Reconciler.Command> reconciler, CompletableFuture<RunResult> end) {}
 
+    private final Session session;
     private final Settings settings;
-    private final ActorSystem<?> system;
-    private int observations;
+    private final HttpEtcdClient client;
+    private boolean hasCredentials;
+    private @Nullable AwsGroupSource aws;
+    private @Nullable Running running;
+    private int starts;
     private Optional<Observation> last = Optional.empty();
 
-    private ClusterAccess(Settings settings, ActorSystem<?> system) {
+    private ClusterAccess(Session session) {
+        this.session = session;
+        this.settings = session.settings();
         if (settings.reconcile().mode() != Mode.PLAN) {
             throw new IllegalArgumentException("the reconciler of a command must only observe");
         }
-        this.settings = settings;
-        this.system = system;
+        this.client = new HttpEtcdClient(session.system(), settings.etcd(), Credentials.none());
     }
 
     public static ClusterAccess of(Session session) {
-        return session.shared(ClusterAccess.class, it -> new ClusterAccess(it.settings(), it.system()));
+        return session.shared(ClusterAccess.class, ClusterAccess::new);
     }
 
-    /** Observes for one round. Changes nothing. */
+    /** Observes everything anew, and changes nothing. A failure ends the reconciler, so the next call starts another one. */
     public Observation observe() throws CommandFailed {
-        return observeWith(new OpenConditions(), Assembly::reconciler);
-    }
-
-    /** The same, but it logs no conditions, and a peer has only one probe timeout. From outside the group, it needs the metadata only if no region is set. */
-    public Observation glance(boolean fromOutside) throws CommandFailed {
-        Optional<InstanceMetadata> machine = fromOutside ? OutsideMachine.of(settings.aws()) : Optional.empty();
-        return observeWith(OpenConditions.unlogged(), (assembly, outcome) -> assembly.reconciler(outcome, 1, machine));
-    }
-
-    private Observation observeWith(
-            OpenConditions conditions,
-            BiFunction<Assembly, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> behavior)
-            throws CommandFailed {
-        CompletableFuture<Observation> seen = new CompletableFuture<>();
-        CompletableFuture<RunResult> outcome = new CompletableFuture<>();
-        CompletionStage<RunResult> ended = outcome;
-        ended.whenComplete((end, failure) -> {
-            if (failure != null) {
-                seen.completeExceptionally(failure);
-            } else if (end.observation().isPresent()) {
-                seen.complete(end.observation().get());
-            } else {
-                seen.completeExceptionally(new CommandFailed(end.exitCode(), end.message()));
-            }
-        });
-        // A plan that waits for time to pass would go on after its first round.
-        Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete), conditions);
-        observations++;
-        ActorRef<Reconciler.Command> reconciler =
-                system.systemActorOf(behavior.apply(assembly, outcome), "observation-" + observations, Props.empty());
-        try {
-            last = Optional.of(seen.join());
-            return last.get();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof CommandFailed failed) {
-                throw failed;
-            }
-            throw e;
-        } finally {
-            reconciler.tell(new Reconciler.Finish());
+        if (running == null || running.end().isDone()) {
+            running = start(new OpenConditions(), Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
+        return ask(running);
+    }
+
+    /** Observes without logging conditions, and gives a peer only one probe timeout. From outside the group, it requires the metadata only if no region is set. */
+    public Observation glance(boolean fromOutside) throws CommandFailed {
+        return ask(start(
+                OpenConditions.unlogged(), 1, fromOutside ? OutsideMachine.of(settings.aws()) : Optional.empty()));
+    }
+
+    private Running start(OpenConditions conditions, int patience, Optional<InstanceMetadata> machine) {
+        InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(session.system(), settings.aws()));
+        // A restore counts how often AWS has given the same answer, so none may be reused.
+        Assembly.Observing observing = new Assembly.Observing(metadata, aws(), patience, Duration.ZERO);
+        CompletableFuture<RunResult> end = new CompletableFuture<>();
+        Behavior<Reconciler.Command> behavior = Assembly.of(settings, any -> client, RoundListener.NONE, conditions)
+                .reconciler(end, any -> observing);
+        starts++;
+        ActorRef<Reconciler.Command> reconciler =
+                session.system().systemActorOf(behavior, "observer-" + starts, Props.empty());
+        session.atEnd(() -> reconciler.tell(new Reconciler.Finish()));
+        return new Running(reconciler, end);
+    }
+
+    private Observation ask(Running run) throws CommandFailed {
+        CompletableFuture<Observation> answer = new CompletableFuture<>();
+        run.reconciler().tell(new Reconciler.Observe(answer));
+        // The first round may have ended the plan before the request arrived.
+        Observation seen = CompletableFuture.anyOf(answer, run.end()).join() instanceof RunResult end
+                ? end.observation().orElseThrow(() -> new CommandFailed(end.exitCode(), end.message()))
+                : answer.join();
+        last = Optional.of(seen);
+        hasCredentials = true;
+        return seen;
     }
 
     public Optional<Observation> lastSeen() {
@@ -111,9 +112,21 @@ public final class ClusterAccess {
         return EtcdException.await(client().snapshot(endpoint(address)));
     }
 
+    /** Each observation reads the client's certificates and passwords again. */
     public HttpEtcdClient client() throws CredentialsException {
-        EtcdSettings etcd = settings.etcd();
-        return new HttpEtcdClient(system, etcd, new CredentialFiles(etcd).load());
+        if (!hasCredentials) {
+            client.use(new CredentialFiles(settings.etcd()).load());
+            hasCredentials = true;
+        }
+        return client;
+    }
+
+    private AwsGroupSource aws() {
+        if (aws == null) {
+            aws = AwsGroupSource.create(session.system(), settings.aws(), CallListener.NONE);
+            session.atEnd(aws::close);
+        }
+        return aws;
     }
 
     public Comparer comparer() throws CredentialsException {
@@ -125,13 +138,11 @@ public final class ClusterAccess {
     }
 
     public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
-        AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
+
         try {
-            return BlockingCall.await(settings.aws(), () -> action.apply(group.actions()));
+            return BlockingCall.await(settings.aws(), () -> action.apply(aws().actions()));
         } catch (AwsFailure e) {
             throw new CommandFailed(ExitCode.AWS, e.getMessage());
-        } finally {
-            group.close();
         }
     }
 }

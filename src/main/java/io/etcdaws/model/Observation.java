@@ -16,6 +16,7 @@ import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -291,5 +292,16 @@ public record Observation(
     /** How long the group has been unchanged, from the first answer to the last. */
     public Duration groupStableFor() {
         return Duration.between(groupUnchangedSince, groupScannedAt);
+    }
+
+    /** Finds a healthy voter of the cluster, and prefers this node's. */
+    public Optional<Address> healthyVoter(ClusterId cluster) {
+        return peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof PeerState.Serving it
+                        && it.cluster().equals(cluster)
+                        && it.healthy()
+                        && !it.learner())
+                .map(Map.Entry::getKey)
+                .max(Comparator.comparing(self().address()::equals));
     }
 }

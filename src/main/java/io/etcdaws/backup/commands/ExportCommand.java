@@ -1,6 +1,7 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Export;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.model.Shell;
@@ -12,7 +13,6 @@ import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.config.TypedTime;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -69,22 +69,17 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
         Path file = target(session.invocation().arguments());
         // Nobody is asked, so only the option accepts a loss.
         Restore.Request request = SourceOptions.request(session, false, true);
-        session.invocation()
-                .value(SourceOptions.AT)
-                .flatMap(TypedTime::explanation)
-                .ifPresent(it -> session.say("--at " + it));
+
         ScratchDirectory scratch = ScratchDirectory.in(file.resolveSibling(""));
         session.atEnd(scratch);
         Export export = new Export(
-                RestoreSite.of(session, true),
+                RestorePorts.of(session),
                 EtcdTool.find(),
-                SourceOptions.ownData(session.settings()),
+                Restore.Target.toRead(session.settings()),
                 request,
                 scratch.path());
         try {
-            Export.Made made = export.make();
-            new AsOfAdvice(session).requireLatest(request, made.data());
-            return new Plan(made, file);
+            return new Plan(export.make(), file);
         } catch (CommandFailed e) {
             throw new CommandFailed(e.exitCode(), withoutRestores(String.valueOf(e.getMessage()), file));
         }

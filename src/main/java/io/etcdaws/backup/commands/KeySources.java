@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.undo.ClusterBackup;
@@ -7,8 +8,6 @@ import io.etcdaws.backup.undo.Scratch;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -21,9 +20,7 @@ import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,49 +35,39 @@ record KeySources(Optional<KeySpace> etcd, Optional<ClusterBackup> backup, Scrat
         BackupAccess stored = BackupAccess.of(session);
         if (session.invocation().has(BackupAccess.FROM)) {
             return new KeySources(
-                    Optional.empty(), Optional.of(newestIn(stored.open().snapshots())), scratch(session), List.of());
+                    Optional.empty(), Optional.of(newestIn(stored.open().backup())), scratch(session), List.of());
         }
         ClusterAccess access = ClusterAccess.of(session);
         Observation seen = stored.observe();
         Optional<ClusterId> serving = seen.clusters().serving();
         HttpEtcdClient client = access.client();
-        Optional<KeySpace> etcd = serving.flatMap(
-                cluster -> voter(seen, cluster).map(it -> new GrpcKeySpace(client, access.endpoint(it), cluster)));
-        Optional<Snapshots> snapshots = stored.ofGroup(seen);
+        Optional<KeySpace> etcd = serving.flatMap(cluster ->
+                seen.healthyVoter(cluster).map(it -> new GrpcKeySpace(client, access.endpoint(it), cluster)));
+        Optional<Snapshots> snapshots = stored.snapshots(seen);
         Optional<ClusterId> cluster = serving.isEmpty() && snapshots.isPresent()
                 ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
                 : serving;
-        Optional<ClusterBackup> backup = snapshots.flatMap(all -> cluster.map(it -> new ClusterBackup(all, it)));
+        Optional<ClusterBackup> backup =
+                snapshots.flatMap(all -> cluster.map(it -> new ClusterBackup(new Backup(all), it)));
         if (etcd.isEmpty() && backup.isEmpty()) {
             throw noCluster(Describe.peers(seen));
         }
         return new KeySources(etcd, backup, scratch(session), Describe.peers(seen));
     }
 
-    private static ClusterBackup newestIn(Snapshots snapshots) throws IOException, CommandFailed {
-        return snapshots
+    private static ClusterBackup newestIn(Backup backup) throws IOException, CommandFailed {
+        return backup.files()
                 .newest(Instant.now())
-                .map(id -> new ClusterBackup(snapshots, id.cluster()))
+                .map(id -> new ClusterBackup(backup, id.cluster()))
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.REFUSED,
-                        snapshots + " has no good snapshot; see etcd-aws snapshot list with the same --from"));
+                        backup + " has no good snapshot; see etcd-aws snapshot list with the same --from"));
     }
 
     private static Scratch scratch(Session session) throws IOException {
         Scratch scratch = new Scratch(ScratchDirectory.ON_DISK);
         session.atEnd(scratch);
         return scratch;
-    }
-
-    /** A healthy one, if possible this node's. */
-    static Optional<Address> voter(Observation seen, ClusterId cluster) {
-        return seen.peers().entrySet().stream()
-                .filter(peer -> peer.getValue() instanceof PeerState.Serving it
-                        && it.cluster().equals(cluster)
-                        && it.healthy()
-                        && !it.learner())
-                .map(Map.Entry::getKey)
-                .max(Comparator.comparing(seen.self().address()::equals));
     }
 
     KeySpace requireEtcd() throws CommandFailed {

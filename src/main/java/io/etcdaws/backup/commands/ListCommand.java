@@ -49,16 +49,16 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
     }
 
     private Report list(Session session) throws CommandFailed, IOException, CredentialsException {
-        BackupAccess.Opened backup = BackupAccess.of(session).open();
-        Snapshots snapshots = backup.snapshots();
-        Catalog catalog = snapshots.catalog();
+        BackupAccess.Opened opened = BackupAccess.of(session).open();
+        Snapshots snapshots = opened.backup().files();
+        Catalog catalog = opened.backup().catalog();
         List<String> lines = new ArrayList<>(
                 catalog.readable().stream().map(Snapshot::summary).toList());
         if (session.invocation().output() == OutputFormat.TEXT) {
             RecordingFacts facts = new RecordingFacts(
                     session.settings(),
                     ClusterAccess.of(session),
-                    backup.seen(),
+                    opened.seen(),
                     () -> periodicMode.apply(session.settings()));
             for (ClusterId id : catalog.clusters()) {
                 describeChanges(facts, snapshots, id).ifPresent(it -> lines.add("changes of " + id + ": " + it));

@@ -1,12 +1,11 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.LastWords;
@@ -16,9 +15,6 @@ import io.etcdaws.platform.cli.Options;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.config.ConfigurationException;
-import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.config.TypedTime;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -27,12 +23,14 @@ import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
 /** Restores a snapshot on this node. {@link Restore} has the steps. */
-public final class RestoreCommand implements Change<RestorePlan> {
+public final class RestoreCommand implements Change<RestoreCommand.Plan> {
 
     private static final Option<Boolean> REPLACE = Option.flag(
             "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.");
 
     private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
+
+    record Plan(Restore restore, RestorePlan steps) {}
 
     @Override
     public Usage usage() {
@@ -67,66 +65,36 @@ public final class RestoreCommand implements Change<RestorePlan> {
     }
 
     @Override
-    public RestorePlan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         return new AsOfAdvice(session).around(RestoreCommand::prepare);
     }
 
-    private static RestorePlan prepare(Session session)
-            throws CommandFailed, IOException, CredentialsException, Misuse {
-        session.invocation()
-                .value(SourceOptions.AT)
-                .flatMap(TypedTime::explanation)
-                .ifPresent(it -> session.say("--at " + it));
-        Restore restore = restore(session);
-        session.atEnd(restore);
-        RestorePlan plan = restore.plan();
-        if (plan instanceof RestorePlan.Begin begin) {
-            new AsOfAdvice(session).requireLatest(request(session), begin.data());
-        }
-        return plan;
-    }
-
-    private static Restore.Request request(Session session) throws Misuse {
+    private static Plan prepare(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
-        return SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
+        Restore.Request request = SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
+        Restore.Target target = Restore.Target.toReplace(session.settings());
+        Restore restore = new Restore(RestorePorts.of(session), EtcdTool.find(), target, request);
+        session.atEnd(restore);
+        return new Plan(restore, restore.plan());
     }
 
     @Override
-    public Report describe(RestorePlan plan) {
-        return Report.of(plan.lines(), Map.of("plan", plan.lines()));
+    public Report describe(Plan plan) {
+        return Report.of(plan.steps().lines(), Map.of("plan", plan.steps().lines()));
     }
 
     @Override
-    public Report apply(RestorePlan plan, Session session)
-            throws CommandFailed, IOException, CredentialsException, Misuse {
+    public Report apply(Plan plan, Session session) throws CommandFailed, IOException {
         // The group will depend on this process, so it must outlive its terminal.
         Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
         LastWords lastWords = new LastWords(
                 session,
                 "Interrupted. If the restore has begun, the group waits for it. To finish it, run the same command again");
         try {
-            ClusterId restored = restore(session).apply(plan);
-            return Report.of("", Map.of("plan", plan.lines(), "cluster", restored.toString()));
+            ClusterId restored = plan.restore().apply(plan.steps());
+            return Report.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
         } finally {
             lastWords.withdraw();
         }
-    }
-
-    private static Restore restore(Session session) throws CommandFailed, CredentialsException, Misuse {
-        Invocation invocation = session.invocation();
-        Restore.Request request = request(session);
-        Restore.Target target = target(session.settings());
-        return new Restore(RestoreSite.of(session, invocation.has(YES)), EtcdTool.find(), target, request);
-    }
-
-    private static Restore.Target target(Settings settings) throws CommandFailed {
-        if (settings.policy().role() == Policy.Role.PROXY) {
-            throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
-        }
-        if (!settings.dataDirectory().configured()) {
-            throw new CommandFailed(
-                    ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
-        }
-        return SourceOptions.ownData(settings);
     }
 }

@@ -1,18 +1,13 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.ports.OwnDataCheck;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.rules.comparison.Comparison;
-import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
@@ -80,24 +75,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
         URI store =
                 location.isPresent() ? location.get() : BackupAccess.of(session).location();
         Observation seen = cluster.observe();
-        return new ToStore(store, seen, compare(seen, cluster));
-    }
-
-    /** Returns whether this node's member agrees with a majority, and fails if it differs. */
-    private static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailed, CredentialsException {
-        Optional<ClusterView> view = SeenCluster.in(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
-        Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownMember(seen, it));
-        if (own.isEmpty()) {
-            return false;
-        }
-        Comparison comparison = cluster.comparer().untilMajority(seen, view.orElseThrow());
-        if (comparison.differing().contains(own.get())) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    comparison.condition().orElseThrow().message()
-                            + ", so it is no backup. Run this on another node. To keep this data, name a file");
-        }
-        return comparison.majority().contains(own.get());
+        return new ToStore(store, seen, OwnDataCheck.compare(seen, cluster));
     }
 
     static Path newFile(Path file) throws IOException {

@@ -8,13 +8,10 @@ import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.TypedRevision;
 import io.etcdaws.platform.config.TypedTime;
-import io.etcdaws.platform.datadir.EtcdData;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +51,7 @@ final class SourceOptions {
                     + source + "' already names the data. For this group's data at that moment, run: "
                     + invocation.repeatedWith(arguments));
         }
+        invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
         return new Restore.Request(
                 source,
                 location,
@@ -74,16 +72,5 @@ final class SourceOptions {
                 .map(time -> Moment.at(time.instant()))
                 .or(() -> invocation.value(REVISION).map(Moment::atRevision))
                 .orElse(Moment.LATEST);
-    }
-
-    static Restore.Target ownData(Settings settings) {
-        Path directory = settings.dataDirectory().path();
-        return new Restore.Target(
-                directory,
-                new EtcdData(
-                        directory,
-                        EtcdData.Origin.SETTING,
-                        settings.dataDirectory().log()),
-                settings.policy());
     }
 }

@@ -46,11 +46,11 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     }
 
     private static Plan choose(Session session) throws CommandFailed, IOException {
-        BackupAccess.Opened backup = BackupAccess.of(session).open();
+        BackupAccess.Opened opened = BackupAccess.of(session).open();
         return new Plan(
-                find(backup.snapshots(), session.invocation().argument()),
-                backup.snapshots(),
-                backup.seen().filter(any -> !session.invocation().has(BackupAccess.AS_OF)));
+                find(opened.backup().files(), session.invocation().argument()),
+                opened.backup().files(),
+                opened.seen().filter(any -> !session.invocation().has(BackupAccess.AS_OF)));
     }
 
     /** The snapshot of that name, or the newest. */

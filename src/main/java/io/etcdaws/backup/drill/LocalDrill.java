@@ -1,5 +1,6 @@
 package io.etcdaws.backup.drill;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.snapshot.Drill;
@@ -16,7 +17,6 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,15 +36,15 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
 
     @Override
     public String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped {
-        return run(snapshots, snapshot, Optional.of(seen));
+        return run(new Backup(snapshots), snapshot, Optional.of(seen));
     }
 
     /** The same without the comparison. The checksum and the recorded hash are still checked. */
     public String withoutCluster(Snapshots snapshots, Snapshot snapshot) throws IOException, Skipped {
-        return run(snapshots, snapshot, Optional.empty());
+        return run(new Backup(snapshots), snapshot, Optional.empty());
     }
 
-    private String run(Snapshots snapshots, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
+    private String run(Backup backup, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
         // Before the download, which may take long.
         Replay replay = Replay.withInstalledEtcd(tool(), client);
         for (Path used : List.of(ScratchDirectory.ON_DISK, dataDirectory)) {
@@ -58,17 +58,14 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             Optional<LiveHashes> live =
                     seen.map(it -> new LiveHashes(new Comparer(client, endpoint), it, snapshot, snapshot.revision()));
             Path directory = scratch.path();
-            Path file = directory.resolve("snapshot.db");
-            try (InputStream data = snapshots.open(snapshot)) {
-                Files.copy(data, file);
-            }
+            Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             Path data = directory.resolve("data");
             replay.tool()
                     .restoreToCompare(file, data, new EtcdTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
             String report = check(data, snapshot, live, start);
             Files.delete(file);
             ScratchDirectory.deleteTree(data);
-            ReplayDrill changes = new ReplayDrill(replay, snapshots, place, directory);
+            ReplayDrill changes = new ReplayDrill(replay, backup, place, directory);
             return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
         } finally {
             AtExit.cancelIfBegun();

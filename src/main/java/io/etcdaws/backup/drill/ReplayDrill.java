@@ -1,5 +1,6 @@
 package io.etcdaws.backup.drill;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.restore.ReplayPlan;
@@ -7,10 +8,7 @@ import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.ReplayProof;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -22,11 +20,10 @@ import java.util.stream.Collectors;
  * The part of a drill that replays recorded changes: those after the snapshot if they have a hash, and otherwise those that lead to it. A
  * snapshot that was just saved has none after it.
  */
-record ReplayDrill(Replay replay, Snapshots snapshots, DrillPlace place, Path directory) {
+record ReplayDrill(Replay replay, Backup backup, DrillPlace place, Path directory) {
     /** Returns what was found, for people; empty if no changes were recorded. Fails if a file is damaged or missing, or the keys differ. */
     Optional<String> around(Snapshot snapshot) throws IOException {
-        List<Snapshot> ofCluster = snapshots.catalog().readable().stream()
-                .filter(it -> it.id().cluster().equals(snapshot.id().cluster()) && !it.isSuspect())
+        List<Snapshot> ofCluster = backup.trusted(snapshot.id().cluster()).stream()
                 .sorted(Comparator.comparingLong(Snapshot::revision))
                 .toList();
         OptionalLong next = ofCluster.stream()
@@ -37,7 +34,7 @@ record ReplayDrill(Replay replay, Snapshots snapshots, DrillPlace place, Path di
         Optional<Snapshot> previous = ofCluster.stream()
                 .filter(it -> it.revision() < snapshot.revision())
                 .reduce((one, later) -> later);
-        String notes = snapshots
+        String notes = backup
                         .changesOf(snapshot.id().cluster())
                         .suspectBetween(previous.orElse(snapshot).revision(), after.revision())
                         .stream()
@@ -58,8 +55,8 @@ record ReplayDrill(Replay replay, Snapshots snapshots, DrillPlace place, Path di
     }
 
     private FetchedChanges fetch(Snapshot base, OptionalLong upTo) throws IOException {
-        FetchedChanges changes = FetchedChanges.from(
-                snapshots.changesOf(base.id().cluster()),
+        FetchedChanges changes = backup.fetchChanges(
+                base.id().cluster(),
                 base.revision(),
                 new Moment(Optional.empty(), upTo),
                 upTo.orElse(Long.MAX_VALUE),
@@ -76,10 +73,7 @@ record ReplayDrill(Replay replay, Snapshots snapshots, DrillPlace place, Path di
         if (!place.hasRoomFor(base.size() + 2 * changes.bytes())) {
             return "The recorded changes were read, but " + place.directory() + " has no room to replay them" + notes;
         }
-        Path file = directory.resolve("base.db");
-        try (InputStream data = snapshots.open(base)) {
-            Files.copy(data, file);
-        }
+        Path file = backup.fetch(base, directory.resolve("base.db"));
         Replay.Result result = replay.onto(file, changes, directory.resolve("replay"));
         if (result.proof() == ReplayProof.OTHER_KEYS) {
             throw new IOException(

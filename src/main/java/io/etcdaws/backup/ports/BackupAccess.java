@@ -1,5 +1,6 @@
 package io.etcdaws.backup.ports;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.snapshot.StoredGroup;
@@ -21,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Opens the backup that a command reads. */
-public final class BackupAccess {
+public final class BackupAccess implements RestorePorts.Stores {
 
     public static final Option<URI> FROM = Option.of(
             "--from",
@@ -36,7 +37,7 @@ public final class BackupAccess {
             "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
 
     /** The observation is empty if the backup was opened without its group. */
-    public record Opened(Snapshots snapshots, Optional<Observation> seen) {}
+    public record Opened(Backup backup, Optional<Observation> seen) {}
 
     /** S3 answers there with the region of a bucket. */
     private static final String FIRST_REGION = "us-east-1";
@@ -64,14 +65,14 @@ public final class BackupAccess {
         if (from.isEmpty()) {
             location();
             Observation seen = observe();
-            return new Opened(ofGroup(seen).orElseThrow(), Optional.of(seen));
+            return new Opened(new Backup(snapshots(seen).orElseThrow()), Optional.of(seen));
         }
         BackupUrl url = new BackupUrl(from.get(), this::store);
         StoredGroup group = url.group();
         if (!url.asGroup().map(StoredGroup::toString).equals(Optional.of(group.toString()))) {
             session.terminal().errors().println(from.get() + " has one group: " + group);
         }
-        return new Opened(group.snapshots(), Optional.empty());
+        return new Opened(new Backup(group.snapshots()), Optional.empty());
     }
 
     /** Elsewhere than on an instance, the failure names the option that works there. */
@@ -88,14 +89,20 @@ public final class BackupAccess {
         }
     }
 
-    /** Empty if no location is configured. */
-    public Optional<Snapshots> ofGroup(Observation seen) {
+    @Override
+    public Optional<Snapshots> snapshotsForSaving(Observation seen) {
+        return session.settings().snapshots().location().map(location -> present(location, seen));
+    }
+
+    @Override
+    public Optional<Snapshots> snapshots(Observation seen) {
         return session.settings()
                 .snapshots()
                 .location()
                 .map(location -> Snapshots.of(store(location), seen.group().name()));
     }
 
+    @Override
     public SnapshotStore store(URI location) {
         SnapshotStore present = presentStore(location);
         return session.invocation()

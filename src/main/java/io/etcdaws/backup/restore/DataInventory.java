@@ -1,5 +1,7 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
@@ -8,7 +10,6 @@ import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.KnownData;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.aws.Instance;
@@ -38,13 +39,14 @@ import java.util.OptionalLong;
 final class DataInventory {
     private static final String OWN = "this node's own data";
 
-    private final Site site;
+    private final RestorePorts ports;
     private final EtcdTool tool;
     private final RestoredData data;
     private final Workspace workspace;
+    private final Optional<Backup> backup;
     private final Observation seen;
     private final List<Source> sources = new ArrayList<>();
-    private final List<Source> storedSnapshots = new ArrayList<>();
+
     private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
     private final Map<ClusterId, String> unlisted = new LinkedHashMap<>();
     private final List<String> gaps = new ArrayList<>();
@@ -52,15 +54,22 @@ final class DataInventory {
     private final List<DataVersion> firstChanges = new ArrayList<>();
     private Optional<IOException> storeFailure = Optional.empty();
 
-    DataInventory(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen)
+    DataInventory(
+            RestorePorts ports,
+            EtcdTool tool,
+            RestoredData data,
+            Workspace workspace,
+            Optional<Backup> backup,
+            Observation seen)
             throws IOException {
-        this.site = site;
+        this.ports = ports;
         this.tool = tool;
         this.data = data;
         this.workspace = workspace;
+        this.backup = backup;
         this.seen = seen;
         addSnapshots();
-        List<Candidate> running = running(site, seen);
+        List<Candidate> running = running(ports, seen);
         addOwnData(running.stream().filter(this::isOwn).findFirst());
         running.stream().filter(it -> !isOwn(it)).forEach(member -> sources.add(streamed(member)));
     }
@@ -72,9 +81,10 @@ final class DataInventory {
         if (base.isEmpty()) {
             return Optional.empty();
         }
-        ReplaySources recorded = recorded(choice.criteria().until()).orElseThrow();
+        ReplaySources recorded = recorded(choice.criteria().until());
         try {
-            long last = recorded.lastAfter(base.get())
+            long last = recorded.backup()
+                    .lastChangesAfter(base.get().version())
                     .map(ChangeFile::last)
                     .orElse(base.get().version().revision());
             Optional<Source> replayed =
@@ -89,11 +99,10 @@ final class DataInventory {
 
     /** Notes which clusters have recorded changes, because their snapshots may be missing. */
     void addFirstChanges(Moment until) {
-        Optional<Snapshots> snapshots = site.snapshots(seen).filter(it -> storeFailure.isEmpty());
         try {
-            if (snapshots.isPresent()) {
-                for (ClusterId cluster : snapshots.get().recordedClusters()) {
-                    addFirstChange(snapshots.get(), cluster, until);
+            if (hasBackup()) {
+                for (ClusterId cluster : backup.orElseThrow().files().recordedClusters()) {
+                    addFirstChange(backup.orElseThrow(), cluster, until);
                 }
             }
         } catch (IOException e) {
@@ -101,15 +110,13 @@ final class DataInventory {
         }
     }
 
-    private void addFirstChange(Snapshots snapshots, ClusterId cluster, Moment until) throws IOException {
-        boolean hasSnapshot = storedSnapshots.stream()
-                .anyMatch(it -> it.candidate().version().cluster().equals(Optional.of(cluster)));
+    private void addFirstChange(Backup stored, ClusterId cluster, Moment until) throws IOException {
+        boolean hasSnapshot = stored.catalog().clusters().contains(cluster);
         if (hasSnapshot && until.isLatest()) {
-            return; // It is not missing. In an earlier backup, its first file follows all that were pruned.
+            return; // It is not missing. With --as-of, its first file follows all that were pruned.
         }
         try {
-            snapshots
-                    .changesOf(cluster)
+            stored.changesOf(cluster)
                     .first()
                     .ifPresent(
                             file -> firstChanges.add(new DataVersion(Optional.of(cluster), file.first(), file.at())));
@@ -121,21 +128,23 @@ final class DataInventory {
         }
     }
 
-    /** The last file with recorded changes that some data of this group lacks. */
+    /** Finds the last file with recorded changes that some data of this group lacks. */
     Optional<ChangeFile> lastChangesAfter(Candidate chosen) {
-        Optional<ReplaySources> recorded = recorded(Moment.LATEST).filter(it -> storeFailure.isEmpty());
         try {
-            return recorded.isEmpty() ? Optional.empty() : recorded.get().lastAfter(chosen);
+            return hasBackup() ? backup.orElseThrow().lastChangesAfter(chosen.version()) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // It is only for a hint. addChanges reports it if the changes are wanted.
         }
     }
 
-    /** A snapshot with the changes that continue it up to a moment, as far as they can be read. */
+    private boolean hasBackup() {
+        return backup.isPresent() && storeFailure.isEmpty();
+    }
+
+    /** Returns a snapshot with the changes that continue it up to a moment, as far as they can be read. */
     Candidate continued(Candidate snapshot, Moment until) {
         try {
             return recorded(until)
-                    .orElseThrow()
                     .addTo(snapshot)
                     .map(Source::candidate)
                     .filter(it -> it.version().revision() > snapshot.version().revision())
@@ -145,9 +154,8 @@ final class DataInventory {
         }
     }
 
-    private Optional<ReplaySources> recorded(Moment until) {
-        return site.snapshots(seen)
-                .map(snapshots -> new ReplaySources(site, workspace, snapshots, List.copyOf(storedSnapshots), until));
+    private ReplaySources recorded(Moment until) {
+        return new ReplaySources(ports.operator(), workspace, backup.orElseThrow(), until);
     }
 
     KnownData known() {
@@ -155,7 +163,7 @@ final class DataInventory {
                 sources.stream().map(Source::candidate).toList(), unreadable, unlisted, gaps, firstChanges);
     }
 
-    /** For the operator: what cannot be used, such as a database on this node, although it hides no newer data. */
+    /** Tells the operator what cannot be used, such as a database on this node, although it hides no newer data. */
     List<String> damaged() {
         return damaged;
     }
@@ -164,7 +172,7 @@ final class DataInventory {
         return storeFailure;
     }
 
-    /** By a snapshot's id, an instance's id, or the path of a database. */
+    /** Finds data by a snapshot's id, an instance's id, or the path of a database. */
     Optional<Source> find(String name) {
         String path = Path.of(name).toAbsolutePath().normalize().toString();
         boolean isPresent = path.equals(data.presentDatabase().toString());
@@ -179,14 +187,11 @@ final class DataInventory {
     }
 
     private void addSnapshots() {
-        Optional<Snapshots> snapshots = site.snapshots(seen);
         try {
-            if (snapshots.isPresent()) {
-                StoredSources stored = StoredSources.in(snapshots.get());
-                sources.addAll(stored.readable());
-                storedSnapshots.addAll(stored.readable());
-                unreadable.putAll(stored.unreadable());
-                unlisted.putAll(stored.unlisted());
+            if (backup.isPresent()) {
+                sources.addAll(Source.allIn(backup.get()));
+                unreadable.putAll(backup.get().unreadable());
+                unlisted.putAll(backup.get().unlisted());
             }
         } catch (IOException e) {
             storeFailure = Optional.of(e);
@@ -194,15 +199,16 @@ final class DataInventory {
         }
     }
 
-    /** The members of the group whose etcd reports its revision, also that of this node. */
-    static List<Candidate> running(Site site, Observation seen) {
+    /** Finds the members of the group whose etcd reports its revision, including the member of this node. */
+    static List<Candidate> running(RestorePorts ports, Observation seen) {
         Map<InstanceId, Address> nodes =
                 new LinkedHashMap<>(Map.of(seen.self().id(), seen.self().address()));
         seen.otherInstances().forEach(other -> other.address().ifPresent(address -> nodes.put(other.id(), address)));
         List<Candidate> running = new ArrayList<>();
         nodes.forEach((id, address) -> {
             if (seen.peers().get(address) instanceof MemberWithData member) {
-                site.revision(address)
+                ports.peers()
+                        .revision(address)
                         .ifPresent(revision -> running.add(Candidate.running(id, member, revision, seen)));
             }
         });
@@ -212,7 +218,7 @@ final class DataInventory {
     /** See {@link Database#usersVersion}. Only the database tells it for a snapshot, which is fetched for that. */
     OptionalLong usersVersion(Candidate of) {
         if (of.kind() == Kind.RUNNING_MEMBER) {
-            return site.usersVersion(addressOf(of));
+            return ports.peers().usersVersion(addressOf(of));
         }
         try {
             return switch (of.kind()) {
@@ -229,8 +235,9 @@ final class DataInventory {
         String name = source.candidate().description();
         Path file = workspace.file("users");
         try (InputStream opened = source.opener().open();
-                InputStream stream =
-                        site.progress("Reading the users of " + name).reading(opened, source.size())) {
+                InputStream stream = ports.operator()
+                        .progress("Reading the users of " + name)
+                        .reading(opened, source.size())) {
             return usersVersionIn(
                     SnapshotFile.unpack(name, stream, file, workspace.room()).path());
         } finally {
@@ -257,14 +264,14 @@ final class DataInventory {
         Address address = addressOf(member);
         return Source.of(member, () -> {
             try {
-                return site.snapshotOf(address).data();
+                return ports.peers().snapshotOf(address).data();
             } catch (EtcdException e) {
                 throw new IOException("cannot get a snapshot from the etcd at " + address + ": " + e.getMessage(), e);
             }
         });
     }
 
-    /** The present data, and the last that was set aside, for example by a restore that was interrupted. */
+    /** Adds the present data, and the last data that was set aside, for example by a restore that was interrupted. */
     private void addOwnData(Optional<Candidate> running) throws IOException {
         Path present = data.presentDatabase();
         if (running.isPresent()) {

@@ -1,10 +1,11 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Takes the first steps of a restore, and ends with a file for {@code etcdutl snapshot restore}.
@@ -24,10 +26,10 @@ import java.util.List;
  * @param node where this node has its own data, which is only read
  * @param scratch on the disk of the file, and the caller's to delete
  */
-public record Export(Site site, EtcdTool tool, Restore.Target node, Restore.Request request, Path scratch) {
+public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Restore.Request request, Path scratch) {
 
     /** A complete snapshot in the scratch directory, with lines for the operator. */
-    public record Made(Path snapshot, Candidate data, long revision, List<String> lines) {
+    public record Made(Path snapshot, long revision, List<String> lines) {
 
         /** The file appears as a whole, and must be new. */
         public void moveTo(Path file) throws IOException {
@@ -40,27 +42,30 @@ public record Export(Site site, EtcdTool tool, Restore.Target node, Restore.Requ
     public Made make() throws CommandFailed, IOException {
         try (Workspace workspace = new Workspace(scratch.resolve("work"))) {
             RestoredData own = new RestoredData(node.dataDirectory(), node.present());
-            RestorePlanner planner = new RestorePlanner(site, tool, own, workspace, node.policy(), request);
-            ReplayPlan replay = new ReplayPlan(
-                    new DataChoice.Criteria(true, request.until(), false, false, request.acceptsLoss()), request);
+            RestorePlanner planner = new RestorePlanner(ports, tool, own, workspace, node.policy(), request);
+            ReplayPlan replay = new ReplayPlan(request.criteria(request.until(), false), request);
             List<String> lines = new ArrayList<>();
-            Source source = find(planner, replay, lines);
+            Optional<Observation> seen =
+                    needsGroup(own) ? Optional.of(ports.aws().observe()) : Optional.empty();
+            Source source = find(planner, seen, replay, lines);
             if (source.candidate().kind() == Candidate.Kind.SUSPECT) {
                 lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
             }
             try {
-                return finish(
-                        new Preparation(site, tool, workspace, node.policy(), replay).database(source, lines), lines);
+                Preparation.Database database =
+                        new Preparation(ports, tool, workspace, node.policy(), replay).database(source, lines);
+                planner.requireLatest(database.data(), seen);
+                return finish(database, lines);
             } catch (IOException e) {
                 throw new CommandFailed(source.exitCodeOf(e), FileErrors.describe(e));
             }
         }
     }
 
-    private Source find(RestorePlanner planner, ReplayPlan replay, List<String> lines)
+    private Source find(RestorePlanner planner, Optional<Observation> seen, ReplayPlan replay, List<String> lines)
             throws CommandFailed, IOException {
-        if (needsGroup(planner.data())) {
-            RestorePlanner.Chosen chosen = planner.choose(site.observe());
+        if (seen.isPresent()) {
+            RestorePlanner.Chosen chosen = planner.choose(seen.get());
             lines.addAll(chosen.warnings());
             chosen.choice()
                     .known()
@@ -89,11 +94,11 @@ public record Export(Site site, EtcdTool tool, Restore.Target node, Restore.Requ
     private Made finish(Preparation.Database database, List<String> lines) throws IOException {
         // Clients may have written while the snapshot began.
         long revision = Replay.revisionOf(database.file());
-        Path snapshot = site.progress("Computing the checksum").during(() -> {
+        Path snapshot = ports.operator().progress("Computing the checksum").during(() -> {
             SnapshotFile.addChecksum(database.file());
             return Files.move(database.file(), scratch.resolve("snapshot"));
         });
         lines.add(0, "Data to export: " + database.data().at(revision));
-        return new Made(snapshot, database.data(), revision, lines);
+        return new Made(snapshot, revision, lines);
     }
 }

@@ -1,5 +1,7 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.KnownData;
 import io.etcdaws.backup.rules.restore.Moment;
@@ -18,11 +20,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Finds the data that a URL names: a file, a snapshot's id below its group, a group, or a location that holds one group. */
-record OtherLocation(Site site, Workspace workspace, URI url, Moment until) {
+record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Moment until) {
     private static final String DATA = ".db.gz";
 
     Source find() throws IOException, CommandFailed {
-        BackupUrl backup = new BackupUrl(url, site::store);
+        BackupUrl backup = new BackupUrl(url, ports.stores()::store);
         Optional<SnapshotStore> parent = backup.parent();
         if (parent.isPresent()) {
             String last = Objects.requireNonNull(
@@ -44,7 +46,7 @@ record OtherLocation(Site site, Workspace workspace, URI url, Moment until) {
                     "--at and --revision cannot be used, because " + url
                             + " is one snapshot. Name its group instead: the URL without /CLUSTER/TIME");
         }
-        return Source.file(url.toString(), site.now(), () -> store.open(name));
+        return Source.file(url.toString(), ports.machine().now(), () -> store.open(name));
     }
 
     private Source in(StoredGroup group) throws IOException, CommandFailed {
@@ -60,14 +62,15 @@ record OtherLocation(Site site, Workspace workspace, URI url, Moment until) {
     }
 
     private Optional<Source> latest(SnapshotStore store, String group) throws IOException, CommandFailed {
-        Snapshots snapshots = Snapshots.of(store, group);
-        StoredSources stored = StoredSources.in(snapshots);
-        KnownData known = stored.known();
-        Moment moment = stored.readable().isEmpty()
+        Backup backup = new Backup(Snapshots.of(store, group));
+        List<Source> stored = Source.allIn(backup);
+        KnownData known = new KnownData(
+                stored.stream().map(Source::candidate).toList(), backup.unreadable(), backup.unlisted(), List.of());
+        Moment moment = stored.isEmpty()
                 ? until
-                : new WantedMoment(snapshots, site.now(), Optional.empty(), site::say).resolve(until);
+                : backup.resolve(until, ports.machine().now(), Optional.empty(), ports.operator()::say);
         Optional<Source> latest = DataChoice.latestOfAnotherGroup(known.candidates(), moment)
-                .flatMap(chosen -> stored.readable().stream()
+                .flatMap(chosen -> stored.stream()
                         .filter(it -> it.candidate().equals(chosen))
                         .findFirst());
         if (latest.isEmpty() && known.whyIncomplete().isPresent()) {
@@ -80,15 +83,14 @@ record OtherLocation(Site site, Workspace workspace, URI url, Moment until) {
                 latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until.time(), Optional.empty())
                         .or(() -> DataChoice.suspectOfAnotherGroup(known.candidates(), it.candidate(), moment)));
         if (doubt.isPresent()) {
-            String older =
-                    Shell.quote(snapshots + latest.orElseThrow().candidate().name());
+            String older = Shell.quote(backup + latest.orElseThrow().candidate().name());
             throw new CommandFailed(
                     ExitCode.REFUSED, doubt.get() + ". To restore older data, run: etcd-aws snapshot restore " + older);
         }
         if (latest.isEmpty()) {
             return latest;
         }
-        Source source = new ReplaySources(site, workspace, snapshots, stored.readable(), moment)
+        Source source = new ReplaySources(ports.operator(), workspace, backup, moment)
                 .addTo(latest.get().candidate())
                 .orElse(latest.get());
         return Optional.of(source.as(source.candidate().ofGroup(group)));

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.RestoredRevision;
@@ -23,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
-record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
+record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
     /**
      * A data directory that is not in place.
      *
@@ -42,12 +43,13 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         long size = Files.size(database.file());
         long revision = data.version().revision();
         // Old members would take a cluster with the same token for theirs.
-        String token = policy.clusterToken() + "-" + Long.toHexString(site.now().toEpochMilli());
+        String token = policy.clusterToken() + "-"
+                + Long.toHexString(ports.machine().now().toEpochMilli());
         EtcdTool.NewMember member = new EtcdTool.NewMember(
                 self.id().value(), policy.peerUrl(self.address()).text(), token);
-        long ahead = RestoredRevision.of(site.now(), Math.max(highestRevision, revision)) - revision;
+        long ahead = RestoredRevision.of(ports.machine().now(), Math.max(highestRevision, revision)) - revision;
         Path directory = workspace.file("data");
-        site.progress("Making the data directory").during(() -> {
+        ports.operator().progress("Making the data directory").during(() -> {
             tool.restore(database.file(), directory, member, ahead);
             return directory;
         });
@@ -91,8 +93,9 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
         Path snapshot = fetch(source.as(after.snapshot())).path();
         Path directory = workspace.file("replay");
-        Replay.Result result = site.progress("Replaying the recorded changes")
-                .during(() -> site.replay(tool).onto(snapshot, changes, directory));
+        Replay.Result result = ports.operator()
+                .progress("Replaying the recorded changes")
+                .during(() -> ports.machine().replay(tool).onto(snapshot, changes, directory));
         if (result.revision() > changes.revision() && !plan.request().until().isLatest()) {
             throw new TooLate(
                     after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
@@ -117,7 +120,8 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         String name = source.candidate().description();
         workspace.requireRoom(name, source.size().orElse(0));
         try (InputStream opened = source.opener().open();
-                InputStream stream = site.progress("Reading " + name).reading(opened, source.size())) {
+                InputStream stream =
+                        ports.operator().progress("Reading " + name).reading(opened, source.size())) {
             return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
         } catch (DamagedSnapshot | SnapshotFile.Refused e) {
             throw e;
@@ -129,10 +133,11 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
     /** With a copy, because a running etcd lets leases expire. */
     private String tryOut(Path directory, Source source, long size) throws IOException, CommandFailed {
         try {
-            site.requireMemory(size);
+            ports.machine().requireMemory(size);
             Path copy = workspace.copyTree(directory, "trial");
-            Optional<String> denied =
-                    site.progress("Starting etcd with a copy").during(() -> site.serveInScratch(copy));
+            Optional<String> denied = ports.operator()
+                    .progress("Starting etcd with a copy")
+                    .during(() -> ports.machine().serveInScratch(copy));
             ScratchDirectory.deleteTree(copy);
             if (denied.isPresent()) {
                 throw new CommandFailed(

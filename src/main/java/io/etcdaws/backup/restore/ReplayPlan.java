@@ -36,7 +36,8 @@ public record ReplayPlan(DataChoice.Criteria criteria, Restore.Request request) 
         // A snapshot follows each gap, and may still be found.
         boolean lacksSnapshot = !stop.recorded()
                 && after.from()
-                        .lastAfter(after.snapshot())
+                        .backup()
+                        .lastChangesAfter(after.snapshot().version())
                         .filter(last -> !last.gap())
                         .isPresent();
         String early = "changes end at revision " + changes.revision() + ", because " + stop.why()

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.membership.rules.UnknownFormat;
@@ -15,6 +17,9 @@ import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import java.io.Closeable;
@@ -81,6 +86,10 @@ public final class Restore implements Closeable {
             return source.equals(LATEST);
         }
 
+        DataChoice.Criteria criteria(Moment resolved, boolean goesBack) {
+            return new DataChoice.Criteria(!isLatest(), resolved, goesBack, replace, acceptsLoss);
+        }
+
         /** The data that is asked for. */
         String data() {
             return source
@@ -90,19 +99,42 @@ public final class Restore implements Closeable {
     }
 
     /** Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token. */
-    public record Target(Path dataDirectory, ReplaceableData present, Policy policy) {}
+    public record Target(Path dataDirectory, ReplaceableData present, Policy policy) {
+        public static Target toRead(Settings settings) {
+            Path directory = settings.dataDirectory().path();
+            return new Target(
+                    directory,
+                    new EtcdData(
+                            directory,
+                            EtcdData.Origin.SETTING,
+                            settings.dataDirectory().log()),
+                    settings.policy());
+        }
 
-    private final Site site;
+        /** Data is only replaced on a member, and in a directory that the operator has configured. */
+        public static Target toReplace(Settings settings) throws CommandFailed {
+            if (settings.policy().role() == Policy.Role.PROXY) {
+                throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
+            }
+            if (!settings.dataDirectory().configured()) {
+                throw new CommandFailed(
+                        ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
+            }
+            return toRead(settings);
+        }
+    }
+
+    private final RestorePorts ports;
     private final RestorePlanner planner;
     private final Workspace workspace;
     private final RestoredData data;
     private final Request request;
 
-    public Restore(Site site, EtcdTool tool, Target target, Request request) {
-        this.site = site;
+    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) {
+        this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
-        this.planner = new RestorePlanner(site, tool, data, workspace, target.policy(), request);
+        this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request);
         this.request = request;
     }
 
@@ -123,13 +155,13 @@ public final class Restore implements Closeable {
 
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
     public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
-        plan.lines().forEach(site::say);
+        plan.lines().forEach(ports.operator()::say);
         try {
             return plan instanceof RestorePlan.Finish interrupted
                     ? resume(interrupted)
                     : begin((RestorePlan.Begin) plan);
         } finally {
-            site.unlock();
+            ports.machine().unlock();
         }
     }
 
@@ -150,8 +182,10 @@ public final class Restore implements Closeable {
     }
 
     private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
-        if (!site.confirm(
-                "Replace the data of group " + plan.choice().seen().group().name() + "?")) {
+        if (!request.confirmed()
+                && !ports.operator()
+                        .confirm("Replace the data of group "
+                                + plan.choice().seen().group().name() + "?")) {
             throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
         takeLock();
@@ -183,7 +217,7 @@ public final class Restore implements Closeable {
 
     /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
     private Observation observe() throws CommandFailed {
-        Observation seen = site.observe();
+        Observation seen = ports.aws().observe();
         refuse(UnknownFormat.in(seen));
         return seen;
     }
@@ -210,7 +244,7 @@ public final class Restore implements Closeable {
         }
         Optional<ClusterTag> present = Restoring.presentTag(seen);
         if (present.isPresent()) {
-            site.writeTag(present.get(), seen);
+            ports.aws().writeTag(present.get(), seen);
         }
         saveReplaced(seen);
         ClusterId restored = claimWith(plan);
@@ -220,11 +254,11 @@ public final class Restore implements Closeable {
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
     private Observation awaitLoss() throws CommandFailed {
-        Supplier<Duration> waited = site.stopwatch();
-        site.say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        ports.operator().say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = requireMayBegin();
         while (!Restoring.isLost(waited.get())) {
-            site.sleep(PAUSE);
+            ports.machine().sleep(PAUSE);
             seen = requireMayBegin();
         }
         return seen;
@@ -233,7 +267,7 @@ public final class Restore implements Closeable {
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
     private ClusterId claimWith(RestorePlan.Begin plan) throws CommandFailed, IOException {
         Observation seen = requireMayBegin();
-        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> DataInventory.running(site, seen));
+        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> DataInventory.running(ports, seen));
         if (newer.isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
@@ -243,7 +277,7 @@ public final class Restore implements Closeable {
         try {
             ClusterId restored = data.begin(
                     plan.directory(), request.data(), plan.choice().criteria().goesBack());
-            site.say("The data is restored as cluster " + restored + ", and not in place yet");
+            ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
             claim(restored, seen);
             return restored;
         } catch (CommandFailed | IOException | RuntimeException e) {
@@ -259,27 +293,30 @@ public final class Restore implements Closeable {
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
                 .map(Map.Entry::getKey);
         if (serving.isPresent()) {
-            new SafetySnapshots(site, seen).saveReplaced(serving.get(), data.replacedFile(site.now()));
+            new SafetySnapshots(ports, seen)
+                    .saveReplaced(
+                            serving.get(), data.replacedFile(ports.machine().now()));
         }
     }
 
     private void claim(ClusterId restored, Observation seen) throws CommandFailed {
-        site.writeTag(Restoring.tag(restored, seen, request.replace()), seen);
+        ports.aws().writeTag(Restoring.tag(restored, seen, request.replace()), seen);
     }
 
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
-        data.setOldAside(site.now()).ifPresent(path -> site.say("The data that was on this node is kept in " + path));
+        data.setOldAside(ports.machine().now())
+                .ifPresent(path -> ports.operator().say("The data that was on this node is kept in " + path));
         awaitOthers(restored, self);
         data.putInPlace(self.id());
-        site.say("The restored data is in place; etcd starts with it now");
+        ports.operator().say("The restored data is in place; etcd starts with it now");
         // From here on etcd's unit may start it.
-        site.unlock();
+        ports.machine().unlock();
         finish(restored);
     }
 
     private void takeLock() throws CommandFailed {
-        Supplier<Duration> waited = site.stopwatch();
-        while (!site.tryLock()) {
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        while (!ports.machine().tryLock()) {
             pause(
                     waited.get(),
                     "another etcd-aws process on this node holds the lock. Run this again when it has finished");
@@ -288,8 +325,8 @@ public final class Restore implements Closeable {
 
     /** Waits until no other node can start the old cluster any more. */
     private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
-        Supplier<Duration> waited = site.stopwatch();
-        Supplier<Duration> sinceTag = site.stopwatch();
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> sinceTag = ports.machine().stopwatch();
         String told = "";
         Observation seen = observe();
         Restoring.Start start = Restoring.mayStart(restored, seen);
@@ -305,7 +342,7 @@ public final class Restore implements Closeable {
                             "another restore has begun on " + instances + " and continues there; this one ends");
                 case CANCELLED -> {
                     if (!request.replace()) {
-                        site.writeTag(start.before().orElseThrow(), seen);
+                        ports.aws().writeTag(start.before().orElseThrow(), seen);
                     }
                     cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
                     yield told;
@@ -313,13 +350,13 @@ public final class Restore implements Closeable {
                 case UNTAGGED -> {
                     if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
                         cancelOrClaimAgain(restored, self); // Another node has cancelled it.
-                        sinceTag = site.stopwatch();
+                        sinceTag = ports.machine().stopwatch();
                     }
                     yield told;
                 }
             };
             if (!open.equals(told)) {
-                site.say("Waiting for " + open);
+                ports.operator().say("Waiting for " + open);
                 told = open;
             }
             pause(
@@ -347,13 +384,13 @@ public final class Restore implements Closeable {
     }
 
     private void finish(ClusterId restored) throws CommandFailed, IOException {
-        Supplier<Duration> waited = site.stopwatch();
+        Supplier<Duration> waited = ports.machine().stopwatch();
         boolean reminded = false;
         Observation seen = observe();
         while (!Restoring.servesHere(restored, seen)) {
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
-                site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
+                ports.operator().say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
             pause(
@@ -363,16 +400,16 @@ public final class Restore implements Closeable {
             seen = observe();
         }
         endOldAlarms(restored, seen);
-        site.writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
-        new SafetySnapshots(site, seen).saveFirst();
-        site.say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
+        ports.aws().writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
+        new SafetySnapshots(ports, seen).saveFirst();
+        ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         // Until now, the same command would finish this restore, and not go back in time once more.
         data.cleanUp();
     }
 
     private void endOldAlarms(ClusterId restored, Observation seen) {
         if (Restoring.hasOldAlarm(restored, seen)) {
-            site.endOldAlarms(seen);
+            ports.peers().endOldAlarms(seen);
         }
     }
 
@@ -380,6 +417,6 @@ public final class Restore implements Closeable {
         if (waited.compareTo(request.timeout()) > 0) {
             throw new CommandFailed(ExitCode.TIMED_OUT, why);
         }
-        site.sleep(PAUSE);
+        ports.machine().sleep(PAUSE);
     }
 }

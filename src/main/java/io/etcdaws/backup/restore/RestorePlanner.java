@@ -1,10 +1,14 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.SnapshotLoss;
 import io.etcdaws.backup.rules.restore.UsersChoice;
+import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.rules.Restoring;
@@ -33,7 +37,12 @@ import java.util.stream.Collectors;
 
 /** Makes the plan of a new restore: finds the data, lets the rules choose, and tries it. Changes only its own workspace. */
 record RestorePlanner(
-        Site site, EtcdTool tool, RestoredData data, Workspace workspace, Policy policy, Restore.Request request) {
+        RestorePorts ports,
+        EtcdTool tool,
+        RestoredData data,
+        Workspace workspace,
+        Policy policy,
+        Restore.Request request) {
     /**
      * The data that the rules have chosen.
      *
@@ -42,11 +51,11 @@ record RestorePlanner(
     record Chosen(Source source, DataChoice choice, DataInventory inventory, List<String> warnings) {}
 
     Chosen choose(Observation seen) throws CommandFailed, IOException {
-        Moment until = moment(seen);
-        DataInventory inventory = new DataInventory(site, tool, data, workspace, seen);
+        Optional<Backup> backup = ports.stores().snapshots(seen).map(Backup::new);
+        Moment until = moment(backup, seen);
+        DataInventory inventory = new DataInventory(ports, tool, data, workspace, backup, seen);
         boolean goesBack = DataChoice.goesBack(request.replace(), data.wentBack(request.data()), seen);
-        DataChoice.Criteria criteria =
-                new DataChoice.Criteria(!request.isLatest(), until, goesBack, request.replace(), request.acceptsLoss());
+        DataChoice.Criteria criteria = request.criteria(until, goesBack);
         if (request.isLatest()) {
             inventory.addFirstChanges(until);
         }
@@ -84,19 +93,41 @@ record RestorePlanner(
         inventory
                 .lastChangesAfter(prepared.data())
                 .ifPresent(last -> lines.add(ReplayPlan.lost(choice, prepared.data(), last)));
+        requireLatest(prepared.data(), Optional.of(seen));
         return new RestorePlan.Begin(prepared.data(), prepared.directory(), choice, lines);
     }
 
-    /** The moment in this group's history. That of another location is found there. */
-    private Moment moment(Observation seen) throws CommandFailed, IOException {
+    /** Finds the moment in this group's history. {@link OtherLocation} does that for a URL. */
+    private Moment moment(Optional<Backup> backup, Observation seen) throws CommandFailed, IOException {
         if (!request.isLatest() || request.until().isLatest()) {
             return Moment.LATEST;
         }
-        Optional<Snapshots> snapshots = site.snapshots(seen);
-        return snapshots.isEmpty()
+        return backup.isEmpty()
                 ? request.until()
-                : new WantedMoment(snapshots.get(), site.now(), site.confirmed(seen), site::say)
-                        .resolve(request.until());
+                : backup.get()
+                        .resolve(
+                                request.until(),
+                                ports.machine().now(),
+                                ports.peers().confirmed(seen),
+                                ports.operator()::say);
+    }
+
+    /** Refuses to take older data for the latest if newer files were deleted, unless the operator agrees. */
+    void requireLatest(Candidate chosen, Optional<Observation> seen) throws CommandFailed {
+        boolean wantsLatest =
+                (request.isLatest() && chosen.isStored()) || request.location().isPresent();
+        if (wantsLatest && request.until().isLatest() && request.asOf().isEmpty()) {
+            try {
+                boolean lost = new LossSearch(
+                                ports.stores()::store, request.location(), seen.flatMap(ports.stores()::snapshots))
+                        .isLatestLost();
+                refuse(SnapshotLoss.objection(
+                        chosen, lost, request.criteria(Moment.LATEST, false), request.confirmed()));
+            } catch (IOException e) {
+                // Roles of earlier releases may not list versions, and a restore must work with them, too.
+                ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
+            }
+        }
     }
 
     private static void refuse(Optional<String> why) throws CommandFailed {
@@ -126,7 +157,8 @@ record RestorePlanner(
                             + oldest.get().at() + ", and has revision "
                             + oldest.get().revision());
         }
-        String store = site.snapshots(choice.seen())
+        String store = ports.stores()
+                .snapshots(choice.seen())
                 .map(it ->
                         it + " is empty or missing. Check that location, and that it is mounted if it is a directory")
                 .orElse("snapshot.location is not set. Set it, or name a file");
@@ -159,14 +191,14 @@ record RestorePlanner(
         return given();
     }
 
-    /** Standard input, a URL or a file. It needs no group. */
+    /** Opens standard input, a URL or a file, which requires no group. */
     Source given() throws CommandFailed, IOException {
         String name = request.source();
         if (name.equals("-")) {
-            return Source.file("standard input", site.now(), site::standardInput);
+            return Source.file("standard input", ports.machine().now(), ports.operator()::standardInput);
         }
         if (request.location().isPresent()) {
-            return new OtherLocation(site, workspace, request.location().get(), request.until()).find();
+            return new OtherLocation(ports, workspace, request.location().get(), request.until()).find();
         }
         Path file = Path.of(name).toAbsolutePath();
         requireReadable(file);
@@ -185,7 +217,7 @@ record RestorePlanner(
 
     /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
     private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
-        Optional<Snapshots> snapshots = site.snapshots(seen);
+        Optional<Snapshots> snapshots = ports.stores().snapshots(seen);
         Optional<Snapshot> found =
                 snapshots.isEmpty() ? Optional.empty() : snapshots.get().find(id);
         return found.map(snapshot -> Source.stored(snapshot, snapshots.orElseThrow()))
@@ -215,9 +247,10 @@ record RestorePlanner(
     }
 
     private void checkMembersOutside(Candidate chosen, DataChoice choice) throws CommandFailed {
-        Map<Address, PeerState> answers = site.probe(choice.known().membersOf(chosen).stream()
-                .map(Candidate.KnownMember::address)
-                .collect(Collectors.toSet()));
+        Map<Address, PeerState> answers = ports.peers()
+                .probe(choice.known().membersOf(chosen).stream()
+                        .map(Candidate.KnownMember::address)
+                        .collect(Collectors.toSet()));
         if (chosen.version().cluster().isEmpty()) {
             return;
         }
@@ -225,7 +258,8 @@ record RestorePlanner(
         refuse(Restoring.mayReplace(old, answers, choice.seen())
                 .map(it -> it.reason().why() + "; " + it.fix()));
         for (Address outside : Restoring.answeringOutside(old, answers, choice.seen())) {
-            refuse(choice.objection(chosen, outside, site.revision(outside).orElse(0)));
+            refuse(choice.objection(
+                    chosen, outside, ports.peers().revision(outside).orElse(0)));
         }
     }
 
@@ -234,7 +268,7 @@ record RestorePlanner(
             throws CommandFailed {
         ReplayPlan replay = new ReplayPlan(choice.criteria(), request);
         try {
-            return new Preparation(site, tool, workspace, policy, replay)
+            return new Preparation(ports, tool, workspace, policy, replay)
                     .prepare(
                             source,
                             choice.known().highestRevision(),

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Address;
@@ -13,49 +14,49 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The snapshots that a restore saves before and after it replaces a cluster. */
-record SafetySnapshots(Site site, Observation seen) {
+record SafetySnapshots(RestorePorts ports, Observation seen) {
     /** Saves the state of a cluster that is about to be replaced. It goes to the file if the store does not take it. */
     void saveReplaced(Address member, Path file) throws CommandFailed, IOException {
         try {
             Optional<String> stored = storeReplaced(member);
             if (stored.isEmpty()) {
-                try (MemberSnapshot snapshot = site.snapshotOf(member)) {
+                try (MemberSnapshot snapshot = ports.peers().snapshotOf(member)) {
                     Snapshots.saveFile(snapshot, file);
                 }
             }
-            site.say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
+            ports.operator().say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
         } catch (EtcdException e) {
             throw new CommandFailed(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
         }
     }
 
     private Optional<String> storeReplaced(Address member) {
-        Optional<Snapshots> snapshots = site.snapshotsForSaving(seen);
+        Optional<Snapshots> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
             return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
         } catch (IOException e) {
-            site.say("The store does not take a snapshot of the cluster: " + e.getMessage());
+            ports.operator().say("The store does not take a snapshot of the cluster: " + e.getMessage());
             return Optional.empty();
         }
     }
 
     /** Saves the first snapshot of the restored cluster. The restore has succeeded even if this fails. */
     void saveFirst() {
-        Optional<Snapshots> snapshots = site.snapshotsForSaving(seen);
+        Optional<Snapshots> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
             if (snapshots.isPresent()) {
                 save(snapshots.get(), seen.self().address())
-                        .ifPresent(id -> site.say("Saved a snapshot of the cluster: " + id));
+                        .ifPresent(id -> ports.operator().say("Saved a snapshot of the cluster: " + id));
             }
         } catch (EtcdException | IOException e) {
-            site.say("No first snapshot was saved: " + e.getMessage());
+            ports.operator().say("No first snapshot was saved: " + e.getMessage());
         }
     }
 
     private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
         Instant now = snapshots.now();
         return snapshots
-                .saveFrom(() -> site.snapshotOf(member), now, now)
+                .saveFrom(() -> ports.peers().snapshotOf(member), now, now)
                 .map(saved -> saved.id().toString());
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -33,6 +34,12 @@ record Source(
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailed;
+    }
+
+    static List<Source> allIn(Backup backup) throws IOException {
+        return backup.catalog().readable().stream()
+                .map(it -> stored(it, backup.files()))
+                .toList();
     }
 
     static Source stored(Snapshot snapshot, Snapshots snapshots) {

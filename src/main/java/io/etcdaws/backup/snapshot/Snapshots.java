@@ -75,6 +75,10 @@ public final class Snapshots {
         return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, Provenance.UNKNOWN);
     }
 
+    StoredGroup group() {
+        return StoredGroup.of(store, prefix.substring(0, prefix.length() - 1));
+    }
+
     /** The same, but what it saves is marked as the state before a restore. */
     public Snapshots beforeRestore() {
         return new Snapshots(store, prefix, true, provenance);

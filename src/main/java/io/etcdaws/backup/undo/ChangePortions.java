@@ -3,7 +3,6 @@ package io.etcdaws.backup.undo;
 import io.etcdaws.backup.changes.ChangeListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
 import java.time.Instant;
@@ -11,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads recorded changes a portion at a time, so that a day of them does not fill the disk. */
-record ChangePortions(ChangeFiles files, Scratch scratch) {
+record ChangePortions(ClusterBackup backup, Scratch scratch) {
     private static final long PORTION_REVISIONS = 20_000;
 
     interface Listener {
@@ -44,7 +43,7 @@ record ChangePortions(ChangeFiles files, Scratch scratch) {
     private FetchedChanges fetch(long after, Moment until) throws IOException {
         scratch.clear();
         scratch.requireSpace(0);
-        return FetchedChanges.from(files, after, until, Long.MAX_VALUE, scratch.directory());
+        return backup.all().fetchChanges(backup.cluster(), after, until, Long.MAX_VALUE, scratch.directory());
     }
 
     private static ChangeListener dated(Listener listener) {
@@ -67,7 +66,7 @@ record ChangePortions(ChangeFiles files, Scratch scratch) {
     long endOfObstacle(long revision) throws IOException {
         AtomicLong end = new AtomicLong(Long.MAX_VALUE);
         // The files of two recorders overlap, so any later one may begin first.
-        files.visitAfter(revision, file -> {
+        backup.changes().visitAfter(revision, file -> {
             end.accumulateAndGet(file.first() > revision + 1 ? file.first() - 1 : file.last(), Math::min);
             return true;
         });

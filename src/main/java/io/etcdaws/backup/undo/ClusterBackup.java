@@ -1,15 +1,14 @@
 package io.etcdaws.backup.undo;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Evidence;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.etcd.client.ChangeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,19 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The snapshots and the recorded changes of one cluster. */
-public record ClusterBackup(Snapshots all, ClusterId cluster) {
+/** The part of a backup that {@code history} and {@code undo} read: they never go back behind a restore. */
+public record ClusterBackup(Backup all, ClusterId cluster) {
     public static final String NO_LOCATION = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION)";
 
     ChangeFiles changes() {
         return all.changesOf(cluster);
-    }
-
-    /** Those that can be read and are not suspect, the newest first. */
-    List<Snapshot> snapshots() throws IOException {
-        return all.catalog().readable().stream()
-                .filter(it -> it.id().cluster().equals(cluster) && !it.isSuspect())
-                .toList();
     }
 
     /** The revision at a time, for an undo. A quorum has confirmed the present one since {@code now}. */
@@ -46,7 +38,7 @@ public record ClusterBackup(Snapshots all, ClusterId cluster) {
                             + ". So a clock is wrong, or the cluster has lost writes, and its revisions are not those of the backup. To take the whole cluster back, give the same --at to: etcd-aws snapshot restore latest --replace");
         }
         try {
-            return finder(now, Optional.of(present))
+            return all.finder(cluster, now, Optional.of(present))
                     .prove(time, patience, progress)
                     .revision()
                     .orElseThrow();
@@ -60,20 +52,16 @@ public record ClusterBackup(Snapshots all, ClusterId cluster) {
         }
     }
 
-    RevisionFinder finder(Instant now, Optional<Long> present) throws IOException {
-        return new RevisionFinder(all, snapshots(), now, present.map(it -> new ChangeSource.Confirmed(cluster, it)));
-    }
-
     /** Explains that a moment is before all that the backup has. */
     String whyNothingEarlier() throws IOException {
-        List<Snapshot> own = snapshots();
+        List<Snapshot> own = all.trusted(cluster);
         String begins = own.isEmpty()
                 ? all + " has no snapshot of cluster " + cluster
                 : "the oldest snapshot of cluster " + cluster + " has revision "
                         + own.get(own.size() - 1).revision() + ", of "
                         + own.get(own.size() - 1).takenAt();
         return begins
-                + all.list().stream()
+                + all.files().list().stream()
                         .filter(id -> !id.cluster().equals(cluster))
                         .findFirst()
                         .map(

@@ -58,7 +58,7 @@ public final class History {
     /** The time only applies to recorded changes. */
     public void list(Optional<ClusterBackup> backup, Optional<KeySpace> etcd, Instant since, Scratch scratch)
             throws IOException {
-        Optional<ChangePortions> changes = backup.map(it -> new ChangePortions(it.changes(), scratch));
+        Optional<ChangePortions> changes = backup.map(it -> new ChangePortions(it, scratch));
         OptionalLong recorded = changes.isPresent()
                 ? listRecorded(backup.orElseThrow(), etcd, changes.get(), since)
                 : OptionalLong.empty();
@@ -96,10 +96,13 @@ public final class History {
             return OptionalLong.empty();
         }
 
-        RevisionFinder finder = backup.finder(
-                Instant.now(), etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty());
+        RevisionFinder finder = backup.all()
+                .finder(
+                        backup.cluster(),
+                        Instant.now(),
+                        etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty());
         long start = start(finder, since, first.get().first() - 1);
-        changes.files().suspectBetween(start, Long.MAX_VALUE).forEach(mark -> note(Provenance.describeSuspect(mark)));
+        backup.changes().suspectBetween(start, Long.MAX_VALUE).forEach(mark -> note(Provenance.describeSuspect(mark)));
         return OptionalLong.of(listAfter(start, changes));
     }
 

@@ -15,7 +15,6 @@ import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.Watch;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -54,7 +53,8 @@ record Past(PastKeys keys, String source) {
         }
 
         private Past readBackup(ClusterBackup from, long revision) throws IOException, CommandFailed {
-            List<Snapshot> choice = SnapshotChoice.forRevision(revision, from.snapshots(), Snapshot::revision);
+            List<Snapshot> choice =
+                    SnapshotChoice.forRevision(revision, from.all().trusted(from.cluster()), Snapshot::revision);
             Set<String> obstacles = new LinkedHashSet<>();
             for (Snapshot snapshot : choice) {
                 progress.accept("etcd has compacted revision " + revision + "; reading snapshot " + snapshot.point());
@@ -76,10 +76,7 @@ record Past(PastKeys keys, String source) {
 
         private Past readSnapshot(ClusterBackup from, Snapshot snapshot, long revision) throws IOException {
             scratch.requireSpace(snapshot.size());
-            Path file = scratch.directory().resolve("snapshot.db");
-            try (InputStream data = from.all().open(snapshot)) {
-                Files.copy(data, file);
-            }
+            Path file = from.all().fetch(snapshot, scratch.directory().resolve("snapshot.db"));
             PastKeys keys = new PastKeys(selection, scratch);
             long reached;
             try (DatabaseFile database = new DatabaseFile(file)) {
@@ -111,7 +108,7 @@ record Past(PastKeys keys, String source) {
                 throw new Unusable(Provenance.describeSuspect(suspect.get(0)));
             }
             ChangePortions.End end =
-                    new ChangePortions(from.changes(), scratch).read(after, revision, (change, at) -> keys.add(change));
+                    new ChangePortions(from, scratch).read(after, revision, (change, at) -> keys.add(change));
             if (end.revision() < revision) {
                 throw new Unusable(end.obstacle().orElse("no later change is recorded")
                         + " (the last revision that it has before is " + end.revision() + ")");

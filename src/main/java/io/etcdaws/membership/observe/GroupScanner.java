@@ -107,23 +107,26 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     private record Cached(ScanReply reply, Instant at) {}
 
     private final GroupSource source;
+    private final Duration maxAge;
     private final InstantSource clock;
     private final Retrier<Command> retrier;
     private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
     private final Map<Node, Cached> last = new HashMap<>();
     private final Map<Node, Cached> lastFull = new HashMap<>();
 
-    private GroupScanner(GroupSource source, InstantSource clock, Retrier<Command> retrier) {
+    private GroupScanner(GroupSource source, Duration maxAge, InstantSource clock, Retrier<Command> retrier) {
         super(retrier.context());
         this.source = source;
+        this.maxAge = maxAge;
         this.clock = clock;
         this.retrier = retrier;
     }
 
+    /** The scanner repeats an answer of AWS that is younger than {@code maxAge}. */
     public static Behavior<Command> create(
-            GroupSource source, AwsSettings settings, InstantSource clock, RandomGenerator random) {
+            GroupSource source, AwsSettings settings, Duration maxAge, InstantSource clock, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers ->
-                new GroupScanner(source, clock, new Retrier<>(context, timers, Then::new, settings, random))));
+                new GroupScanner(source, maxAge, clock, new Retrier<>(context, timers, Then::new, settings, random))));
     }
 
     @Override
@@ -163,7 +166,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     /** The age is negative if the clock was changed. */
     private boolean isRecent(Cached cached) {
         Duration age = Duration.between(cached.at(), clock.instant());
-        return !age.isNegative() && age.compareTo(retrier.settings().scanMaxAge()) < 0;
+        return !age.isNegative() && age.compareTo(maxAge) < 0;
     }
 
     private void enqueue(Request request, ActorRef<ScanReply> replyTo) {

@@ -65,6 +65,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     public sealed interface Command
             permits Finish,
+                    Observe,
                     SeenEarlier,
                     TimedOut,
                     DiskInspected,
@@ -87,6 +88,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** Stop as soon as no change is under way and the operator's command does not run. */
     public record Finish() implements Command {}
+
+    /** Asks a plan for a new observation. The plan then waits for the next request, and does not end. */
+    public record Observe(CompletableFuture<Observation> answer) implements Command {}
 
     /** The process has seen this cluster before a reload, so it must not form another one. */
     public record SeenEarlier(ClusterId cluster) implements Command {}
@@ -180,6 +184,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private boolean noticesRead;
     private Optional<Observer> observer = Optional.empty();
     private long observations;
+    private Optional<Observe> request = Optional.empty();
     private Memory memory = Memory.blank();
     private Set<ClusterId> seenEarlier = Set.of();
     private Recheck recheck = Recheck.NONE;
@@ -229,6 +234,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(NoticesRead.class, this::onNoticesRead)
                 .onMessage(SeenEarlier.class, this::onSeenEarlier)
                 // A round, in its order: observe, decide, act.
+                .onMessage(Observe.class, this::onObserve)
                 .onMessage(RoundDue.class, due -> onRoundDue())
                 .onMessage(LockTried.class, tried -> withFiles(tried.files(), this::onLockTried))
                 .onMessage(GroupScanned.class, this::onGroupScanned)
@@ -354,6 +360,14 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     // Observe.
 
+    /** The round for the first request has begun with the run. */
+    private Behavior<Command> onObserve(Observe next) {
+        boolean first = request.isEmpty();
+        request = Optional.of(next);
+        run.timers().startSingleTimer(new TimedOut(), run.settings().timeout());
+        return first ? this : startRound();
+    }
+
     private Behavior<Command> onRoundDue() {
         return self.isEmpty() ? readMetadata() : startRound();
     }
@@ -463,6 +477,14 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         memory = draft.memory().with(draft.memory().periodic().withDecision(decided, run.now()));
         run.narrator().logObservation(seen);
         rounds.decided(seen, decided);
+        if (request.isPresent()) {
+            // A command decides on each observation alone, so no answer of this round may reach the next one.
+            memory = Memory.blank();
+            rounds.forget();
+            run.timers().cancelAll();
+            request.get().answer().complete(seen);
+            return this;
+        }
         if (run.isPlan()) {
             // A plan only waits for time to pass, so that it can show what happens then.
             boolean early = decided instanceof Wait wait && wait.until() == Until.TIME_PASSES;

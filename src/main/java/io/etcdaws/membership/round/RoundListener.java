@@ -1,10 +1,8 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.report.Audit;
-import io.etcdaws.model.Observation;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Is notified of rounds, on the reconciler's thread. Must not block or fail. */
 @FunctionalInterface
@@ -17,11 +15,6 @@ public interface RoundListener {
 
     /** A membership change was tried. */
     default void onChangeTried(Audit audit) {}
-
-    /** Passes on each round's observation, if it is complete. */
-    static RoundListener ofObservations(Consumer<Observation> observer) {
-        return round -> round.observation().ifPresent(observer);
-    }
 
     static RoundListener all(List<RoundListener> listeners) {
 

@@ -72,6 +72,11 @@ final class Rounds {
         run.services().conditions().set(OpenConditions.OF_ROUNDS, conditions);
     }
 
+    void forget() {
+        observation = Optional.empty();
+        decision = Optional.empty();
+    }
+
     long number() {
         return number;
     }

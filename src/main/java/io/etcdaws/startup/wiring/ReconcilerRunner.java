@@ -9,6 +9,8 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.Threads;
@@ -41,7 +43,12 @@ public final class ReconcilerRunner {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
             RoundListener rounds = OrphanedSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
-            return Assembly.of(settings, rounds, new OpenConditions()).reconciler(result);
+            return Assembly.of(
+                            settings,
+                            system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
+                            rounds,
+                            new OpenConditions())
+                    .reconciler(result);
         });
         return run(settings.start(reconciler), new Reconciler.Finish(), false, result);
     }

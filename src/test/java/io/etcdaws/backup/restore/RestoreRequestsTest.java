@@ -158,7 +158,7 @@ class RestoreRequestsTest {
     }
 
     private RestorePlanner.Chosen choose(Moment until) throws Exception {
-        FakeSite site = new FakeSite(directory);
+        FakePorts fake = new FakePorts(directory);
         RestoredData data =
                 new RestoredData(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
         Restore.Request request = new Restore.Request(
@@ -170,15 +170,15 @@ class RestoreRequestsTest {
                         URI.create("s3://bucket"),
                         "us-east-1",
                         Optional.of(server.url()))) {
-            site.snapshots = Optional.of(Snapshots.of(withFiles(s3), "etcd"));
+            fake.snapshots = Optional.of(Snapshots.of(withFiles(s3), "etcd"));
             RestorePlanner.Chosen chosen = new RestorePlanner(
-                            site,
+                            fake.ports(),
                             new EtcdTool(Path.of("unused")),
                             data,
                             workspace,
                             Samples.policy(Policy.Role.MEMBER, false),
                             request)
-                    .choose(site.observe());
+                    .choose(fake.observe());
             assertEquals(
                     until.isLatest(),
                     chosen.inventory()

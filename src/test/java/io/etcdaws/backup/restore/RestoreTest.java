@@ -67,7 +67,7 @@ class RestoreTest {
     private static final String RELEASED =
             "src/test/resources/released/fb450a68/stored/snapshots/etcd-1/1e8aba2dfc0e331f/2026-12-26T055006Z";
 
-    /** Even, so that the last answer of {@link FakeSite} before the timeout lists both nodes. */
+    /** Even, so that the last answer of {@link FakePorts} before the timeout lists both nodes. */
     private static final Duration TIMEOUT = Duration.ofSeconds(22);
 
     @TempDir
@@ -81,7 +81,7 @@ class RestoreTest {
 
     private Path data = Path.of("unset");
     private Path snapshot = Path.of("unset");
-    private FakeSite site = new FakeSite(Path.of("unset"));
+    private FakePorts fake = new FakePorts(Path.of("unset"));
 
     @BeforeEach
     void anOldMemberWhoseClusterHasLostItsQuorum() throws IOException {
@@ -98,7 +98,7 @@ class RestoreTest {
         }
         Files.createDirectories(data.resolve("member/wal"));
         Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
-        site = new FakeSite(data);
+        fake = new FakePorts(data);
     }
 
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
@@ -115,10 +115,10 @@ class RestoreTest {
                 acceptsLoss,
                 true,
                 TIMEOUT);
-        try (Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request)) {
+        try (Restore restore = new Restore(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
-                plan.lines().forEach(site::say);
+                plan.lines().forEach(fake::say);
             } else {
                 restore.apply(plan);
             }
@@ -128,7 +128,7 @@ class RestoreTest {
     /** Stores a copy of a released snapshot with this name and revision. */
     private SnapshotId store(String group, String name, long revision) throws IOException {
         Path store = directory.resolve("store");
-        site.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
+        fake.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
         SnapshotId id = SnapshotId.parse(name).orElseThrow();
         JsonObject released = JsonParser.parseString(Files.readString(Path.of(RELEASED + ".json")))
                 .getAsJsonObject();
@@ -169,7 +169,7 @@ class RestoreTest {
         assertEquals("restored", inPlace());
         assertEquals("old", contentOf(setAside().get(0)));
         assertFalse(Files.exists(data.resolve("restoring")), "nothing else is left behind");
-        assertTrue(site.tag.matches(FakeSite.RESTORED + " replaces [0-9a-f]+ c1"), site.tag);
+        assertTrue(fake.tag.matches(FakePorts.RESTORED + " replaces [0-9a-f]+ c1"), fake.tag);
         String command = Files.readString(directory.resolve("restored"));
         assertTrue(command.strip().matches(".* --bump-revision=[0-9]{16} --mark-compacted"), command);
     }
@@ -177,11 +177,11 @@ class RestoreTest {
     @Test
     void overwritesNeitherATagNorANoteThatItCannotRead() throws IOException {
         replace = true;
-        site.tag = "c1 v2";
+        fake.tag = "c1 v2";
         assertRefused("tag is \"c1 v2\"", snapshot.toString());
-        assertEquals("c1 v2", site.tag);
+        assertEquals("c1 v2", fake.tag);
 
-        site.tag = "c1";
+        fake.tag = "c1";
         Files.writeString(data.resolve("etcd-aws-instance"), "v2");
         assertRefused("contains \"v2\"", snapshot.toString());
     }
@@ -193,29 +193,29 @@ class RestoreTest {
         Files.writeString(files.resolve("2026-01-01T000000Z.json"), "damaged");
 
         restore("latest", true);
-        assertTrue(site.said.contains("Data to restore: " + id), site.said);
-        assertTrue(site.said.contains("2026-01-01T000000Z.json"), site.said);
+        assertTrue(fake.said.contains("Data to restore: " + id), fake.said);
+        assertTrue(fake.said.contains("2026-01-01T000000Z.json"), fake.said);
 
         Files.writeString(files.resolve("2026-01-03T000000Z.json"), "{\"format\": 2}");
         acceptsLoss = false;
         assertRefused("it has format 2", "latest");
         assertRefused("run: etcd-aws snapshot restore " + id, "latest");
 
-        site.said = "";
+        fake.said = "";
         restore(id.toString(), true);
-        assertTrue(site.said.contains("Data to restore: " + id), site.said);
+        assertTrue(fake.said.contains("Data to restore: " + id), fake.said);
     }
 
     @Test
     void latestNamesALaterClusterOfWhichOnlyChangesAreLeft() throws Exception {
         SnapshotId earlier = store("etcd", "c1/2026-01-02T000000Z", 9);
         ChangeFile later = new ChangeFile(20, 30, earlier.at().plusSeconds(60), 0, false);
-        site.snapshots.orElseThrow().changesOf(new ClusterId(0xc2)).write(later, file -> file.write(1));
-        site.tag = "forming c2 replaces c1";
+        fake.snapshots.orElseThrow().changesOf(new ClusterId(0xc2)).write(later, file -> file.write(1));
+        fake.tag = "forming c2 replaces c1";
 
         restore("latest", true);
 
-        assertTrue(site.said.contains("the store has changes of the later cluster c2"), site.said);
+        assertTrue(fake.said.contains("the store has changes of the later cluster c2"), fake.said);
     }
 
     private void assertRefused(String said, String source) throws IOException {
@@ -231,22 +231,22 @@ class RestoreTest {
         restore(snapshot.toString(), true);
 
         assertEquals("old", inPlace());
-        assertEquals("c1", site.tag);
-        assertTrue(site.said.contains("Data to restore"), site.said);
-        assertTrue(site.said.contains("the revision of the data on i-0000000b"), site.said);
+        assertEquals("c1", fake.tag);
+        assertTrue(fake.said.contains("Data to restore"), fake.said);
+        assertTrue(fake.said.contains("the revision of the data on i-0000000b"), fake.said);
     }
 
     @Test
     void restoresThisNodesOwnDataIfThereIsNoSnapshot() throws Exception {
         restore("latest", false);
 
-        assertTrue(site.said.contains("Data to restore: this node's own data"), site.said);
+        assertTrue(fake.said.contains("Data to restore: this node's own data"), fake.said);
         assertEquals("restored", inPlace());
     }
 
     @Test
     void theRestoredClusterDoesNotStartBeforeTheOthersHaveConfirmed() throws Exception {
-        site.othersConfirm = false;
+        fake.othersConfirm = false;
 
         CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
 
@@ -257,7 +257,7 @@ class RestoreTest {
         // Meanwhile another snapshot is refused, and its dry run says so.
         assertThrows(CommandFailed.class, () -> restore("latest", true));
         assertThrows(CommandFailed.class, () -> restore("latest", false));
-        site.othersConfirm = true;
+        fake.othersConfirm = true;
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
@@ -266,7 +266,7 @@ class RestoreTest {
 
     @Test
     void aNodeThatMayNotTagTheGroupKeepsItsData() throws IOException {
-        site.mayTag = false;
+        fake.mayTag = false;
 
         assertThrows(CommandFailed.class, () -> restore("latest", false));
 
@@ -275,11 +275,11 @@ class RestoreTest {
 
     @Test
     void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {
-        site.killedAfterTagging = true;
-        assertThrows(FakeSite.Killed.class, () -> restore(snapshot.toString(), false));
+        fake.killedAfterTagging = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
         assertEquals("old", inPlace());
 
-        site.killedAfterTagging = false;
+        fake.killedAfterTagging = false;
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
@@ -288,8 +288,8 @@ class RestoreTest {
 
     @Test
     void aCancelledRestorePutsTheDataBack() throws IOException {
-        site.othersConfirm = false;
-        site.othersCancel = true;
+        fake.othersConfirm = false;
+        fake.othersCancel = true;
 
         CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
 
@@ -318,18 +318,18 @@ class RestoreTest {
         Files.writeString(data.resolve("restoring/request"), snapshot.toString());
         Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
         replace = true;
-        site.said = "";
+        fake.said = "";
 
         restore(snapshot.toString(), true);
 
-        assertTrue(site.said.startsWith("Data to restore: " + snapshot), site.said);
+        assertTrue(fake.said.startsWith("Data to restore: " + snapshot), fake.said);
     }
 
     private String failure(ExitCode code, String source, boolean dryRun) throws IOException {
         CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(source, dryRun));
         assertEquals(code, failed.exitCode(), failed::toString);
         assertEquals("old", inPlace());
-        assertEquals("c1", site.tag);
+        assertEquals("c1", fake.tag);
         assertFalse(Files.exists(data.resolve("restoring")));
         return String.valueOf(failed.getMessage());
     }
@@ -338,7 +338,7 @@ class RestoreTest {
     @ValueSource(booleans = {true, false})
     void dataThatTheInstalledEtcdDoesNotServeChangesNothing(boolean dryRun) throws IOException {
         SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
-        site.etcdServes = false;
+        fake.etcdServes = false;
 
         String why = failure(ExitCode.PEERS_FILE, id.toString(), dryRun);
 
@@ -370,14 +370,14 @@ class RestoreTest {
             throws Exception {
         SnapshotId before = store("etcd", "c1/2001-01-01T000000Z", 8);
         byte[] changes = FetchedChangesTest.content(9, 12);
-        site.snapshots
+        fake.snapshots
                 .orElseThrow()
                 .changesOf(before.cluster())
                 .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(12), 0, false), file -> file.write(changes));
         SnapshotId damaged = store("etcd", cluster + "/" + time, 20);
         Files.writeString(directory.resolve("store/etcd/" + damaged + ".db.gz"), "");
 
-        site.tag = cluster + " replaces c1";
+        fake.tag = cluster + " replaces c1";
 
         String why = String.valueOf(
                 assertThrows(CommandFailed.class, () -> restore(source, true)).getMessage());
@@ -410,9 +410,9 @@ class RestoreTest {
 
         restore("latest", false);
 
-        assertTrue(site.said.contains("Data to restore: " + id), site.said);
-        assertTrue(site.said.contains(member + "/snap/db is damaged"), site.said);
-        assertFalse(site.said.contains("tx_check.go"), site.said);
+        assertTrue(fake.said.contains("Data to restore: " + id), fake.said);
+        assertTrue(fake.said.contains(member + "/snap/db is damaged"), fake.said);
+        assertFalse(fake.said.contains("tx_check.go"), fake.said);
         assertEquals("restored", inPlace());
     }
 
@@ -440,7 +440,7 @@ class RestoreTest {
 
         restore("file://" + directory.resolve("store") + path, false);
 
-        assertTrue(site.said.lines().findFirst().orElseThrow().contains(restored), site.said);
+        assertTrue(fake.said.lines().findFirst().orElseThrow().contains(restored), fake.said);
         assertEquals("restored", inPlace());
     }
 
@@ -462,10 +462,10 @@ class RestoreTest {
 
     @Test
     void aFileThatHasChangedSinceAnInterruptionIsNotTakenForTheOldOne() throws Exception {
-        site.othersConfirm = false;
+        fake.othersConfirm = false;
         assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
         Files.setLastModifiedTime(snapshot, FileTime.from(Instant.now().plusSeconds(5)));
-        site.othersConfirm = true;
+        fake.othersConfirm = true;
 
         CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
         assertTrue(String.valueOf(refused.getMessage()).contains("has changed since"), refused::toString);
@@ -509,14 +509,14 @@ class RestoreTest {
         Files.move(directory.resolve("inner"), inner);
         try {
             restore("latest", true);
-            assertTrue(site.said.contains("Data to restore: " + id), site.said);
+            assertTrue(fake.said.contains("Data to restore: " + id), fake.said);
             assertTrue(
-                    site.said.contains("Skipping the snapshots of cluster c9, because etcd-aws cannot read"),
-                    site.said);
-            assertTrue(site.snapshots.orElseThrow().catalog().problem().isPresent());
+                    fake.said.contains("Skipping the snapshots of cluster c9, because etcd-aws cannot read"),
+                    fake.said);
+            assertTrue(fake.snapshots.orElseThrow().catalog().problem().isPresent());
 
             assertRefused("cluster c9 may have the latest snapshot", "file://" + directory + "/store/etcd");
-            site.tag = "c9 replaces c1";
+            fake.tag = "c9 replaces c1";
             acceptsLoss = false;
             assertRefused("cluster c9 may have the latest snapshot", "latest");
         } finally {
@@ -537,15 +537,15 @@ class RestoreTest {
 
     @Test
     void ifTheUnitOfEtcdIsStoppedTheTimeoutSaysToStartItAndToRunTheCommandAgain() throws Exception {
-        site.unitRuns = false;
+        fake.unitRuns = false;
 
         CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
 
         assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains("systemctl start etcd"), failed::toString);
-        site.unitRuns = true;
+        fake.unitRuns = true;
         restore("latest", false);
-        assertTrue(site.tag.startsWith(FakeSite.RESTORED + " replaces "), site.tag);
+        assertTrue(fake.tag.startsWith(FakePorts.RESTORED + " replaces "), fake.tag);
         assertEquals(1, restored());
     }
 
@@ -562,17 +562,17 @@ class RestoreTest {
             anOldMemberWhoseClusterHasLostItsQuorum();
             replace = false;
             int before = restored();
-            site.callsLeft = call;
+            fake.callsLeft = call;
             try {
                 restore("latest", false);
                 killed = false;
                 assertTrue(call > 1, "no run was interrupted");
-            } catch (FakeSite.Killed e) {
-                replace = site.tag.startsWith(FakeSite.RESTORED);
+            } catch (FakePorts.Killed e) {
+                replace = fake.tag.startsWith(FakePorts.RESTORED);
                 restore("latest", false);
             }
             assertEquals("restored", inPlace(), "killed at call " + call);
-            assertTrue(site.tag.startsWith(FakeSite.RESTORED + " replaces "), site.tag);
+            assertTrue(fake.tag.startsWith(FakePorts.RESTORED + " replaces "), fake.tag);
             if (replace) {
                 assertEquals(1, restored() - before, "writes since then are kept");
             }

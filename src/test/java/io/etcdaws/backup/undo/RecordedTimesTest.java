@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.changes.ChangeWriter;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.undo.HistoryEntry;
@@ -46,7 +47,7 @@ class RecordedTimesTest {
 
     RecordedTimesTest(@TempDir Path directory) throws IOException {
         store = directory.resolve("store");
-        backup = new ClusterBackup(Snapshots.of(new DirectoryStore(store), "etcd"), CLUSTER);
+        backup = new ClusterBackup(new Backup(Snapshots.of(new DirectoryStore(store), "etcd")), CLUSTER);
         scratch = new Scratch(directory);
         IntStream.rangeClosed(2, 12).forEach(revision -> etcd.put("/a/" + revision, "secret"));
         describeSnapshot(CLUSTER, 2);

@@ -80,6 +80,7 @@ class GroupScannerTest {
                 }
             },
             new TestSettings().build(),
+            new TestSettings().build().scanMaxAge(),
             () -> now,
             new SplittableRandom()));
 

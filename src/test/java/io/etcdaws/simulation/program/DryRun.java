@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.program;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
@@ -33,7 +34,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Asks the real restore and the real undo for a moment. It reads the store without faults, and changes nothing in the group. */
-public final class DryRun extends SimulatedSite {
+public final class DryRun extends SimulatedPorts {
     static final String RESTORE = "restore";
     static final String UNDO = "undo";
     private static final Selection KEYS =
@@ -86,7 +87,7 @@ public final class DryRun extends SimulatedSite {
         }
         Question question = new Question(world, moment);
         KeysCopy etcd = new KeysCopy(present % 2 == 0 ? state.keys().compact(present) : state.keys());
-        Optional<ClusterBackup> backup = snapshots(seen).map(it -> new ClusterBackup(it, state.cluster()));
+        Optional<ClusterBackup> backup = snapshots(seen).map(it -> new ClusterBackup(new Backup(it), state.cluster()));
         try (Scratch scratch = new Scratch(directory)) {
             long revision = moment.time().isPresent()
                     ? backup.orElseThrow()

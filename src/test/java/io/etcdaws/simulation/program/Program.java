@@ -167,7 +167,9 @@ public final class Program {
                 context.spawn(MetadataReader.create(aws, AWS_SETTINGS, random), "metadata-reader"),
                 subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
                 new Observer.Inputs(
-                        context.spawn(GroupScanner.create(aws, AWS_SETTINGS, clock, random), "group-scanner"),
+                        context.spawn(
+                                GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
+                                "group-scanner"),
                         peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT)),
                 self -> MembershipChanger.create(
                         etcd,

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * An operator runs the real restore on a machine. If it refuses, the operator accepts the loss, or names an old file. If it is killed,
  * the operator runs it again.
  */
-public final class RestoreRun extends SimulatedSite {
+public final class RestoreRun extends SimulatedPorts {
     private static final long RUN_AGAIN = 10_000;
     private static final int MOST_STEPS = 70;
 

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore;
 import static io.etcdaws.Samples.SELF;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -42,7 +43,12 @@ import java.util.stream.Stream;
  * data, and etcd starts here as soon as it may. If the other node does not confirm, every second answer from AWS omits
  * it.
  */
-final class FakeSite implements Site {
+final class FakePorts
+        implements RestorePorts.Aws,
+                RestorePorts.Peers,
+                RestorePorts.Stores,
+                RestorePorts.Machine,
+                RestorePorts.Operator {
     /** The cluster whose ids are in {@code Samples.writeAheadLog(0)}. */
     static final String RESTORED = "31c6e9f19e0fb0d9";
 
@@ -70,7 +76,7 @@ final class FakeSite implements Site {
     boolean unitRuns = true;
     boolean killedAfterTagging;
 
-    FakeSite(Path data) {
+    FakePorts(Path data) {
         this.data = data;
     }
 
@@ -156,7 +162,7 @@ final class FakeSite implements Site {
 
     @Override
     public Replay replay(EtcdTool tool) throws IOException {
-        throw new IOException("this site has no etcd");
+        throw new IOException("this fake has no etcd");
     }
 
     @Override
@@ -235,5 +241,9 @@ final class FakeSite implements Site {
     @Override
     public Optional<ChangeSource.Confirmed> confirmed(Observation seen) {
         return Optional.empty();
+    }
+
+    RestorePorts ports() {
+        return new RestorePorts(this, this, this, this, this);
     }
 }

@@ -2,9 +2,9 @@ package io.etcdaws.simulation.program;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.restore.Site;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -40,12 +40,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What a restore that runs and one that is only planned have in common: the store, etcd's tools, and the terminal. */
-abstract class SimulatedSite implements Site {
+abstract class SimulatedPorts
+        implements RestorePorts.Aws,
+                RestorePorts.Peers,
+                RestorePorts.Stores,
+                RestorePorts.Machine,
+                RestorePorts.Operator {
     final Simulation world;
     final SimulatedInstance machine;
     private final PrintStream terminal = new PrintStream(OutputStream.nullOutputStream());
 
-    SimulatedSite(Simulation world, SimulatedInstance machine) {
+    SimulatedPorts(Simulation world, SimulatedInstance machine) {
         this.world = world;
         this.machine = machine;
     }
@@ -61,7 +66,7 @@ abstract class SimulatedSite implements Site {
             return ToolsModel.etcdutl(command);
         });
         return new Restore(
-                this, tool, new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)), request);
+                ports(), tool, new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)), request);
     }
 
     /** With {@code --yes}. */
@@ -227,5 +232,9 @@ abstract class SimulatedSite implements Site {
         long there = world.calls.awsLatency();
         world.time.after(there, () -> world.aws.tag(tag.toString()));
         pass(there + world.calls.awsLatency());
+    }
+
+    RestorePorts ports() {
+        return new RestorePorts(this, this, this, this, this);
     }
 }

@@ -1,0 +1,170 @@
+package io.etcdaws.backup;
+
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.Catalog;
+import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Shell;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the backup of one group: what it has, what it lacks, and how a moment is reached. It reads the catalog once, so all steps of a
+ * command see the same snapshots. It blocks, and is for one thread at a time.
+ */
+public final class Backup {
+    private final Snapshots snapshots;
+    private Map<SnapshotId, String> dataFiles = Map.of();
+    private @Nullable Catalog catalog;
+
+    public Backup(Snapshots snapshots) {
+        this.snapshots = snapshots;
+    }
+
+    // What it has.
+
+    /** The files themselves, for a caller that knows which one it needs. */
+    public Snapshots files() {
+        return snapshots;
+    }
+
+    public Catalog catalog() throws IOException {
+        if (catalog == null) {
+            // A description is written after its data. In this order, a snapshot that is just being saved seldom looks
+            // incomplete.
+            dataFiles = snapshots.dataFiles();
+            catalog = snapshots.catalog();
+        }
+        return catalog;
+    }
+
+    /** The snapshots of a cluster that can be read and are not suspect, the newest first. */
+    public List<Snapshot> trusted(ClusterId cluster) throws IOException {
+        return catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(cluster) && !it.isSuspect())
+                .toList();
+    }
+
+    public ChangeFiles changesOf(ClusterId cluster) {
+        return snapshots.changesOf(cluster);
+    }
+
+    /** Finds the last file with changes that some data lacks. The search begins at the latest snapshot, so it lists few files. */
+    public Optional<ChangeFile> lastChangesAfter(DataVersion data) throws IOException {
+        if (data.cluster().isEmpty()) {
+            return Optional.empty();
+        }
+        ChangeFiles changes = changesOf(data.cluster().get());
+        long start = catalog().readable().stream()
+                .filter(it -> it.version().cluster().equals(data.cluster()))
+                .mapToLong(it -> it.revision() - 1)
+                .reduce(data.revision(), Math::max);
+        Optional<ChangeFile> last = changes.lastAfter(start, any -> true);
+        return last.isPresent() || start == data.revision() ? last : changes.lastAfter(data.revision(), any -> true);
+    }
+
+    // What it lacks.
+
+    /** The snapshots whose description is missing or cannot be read, with the reason. Their data may still be intact. */
+    public Map<SnapshotId, String> unreadable() throws IOException {
+        Catalog all = catalog();
+        Map<SnapshotId, String> unreadable = new TreeMap<>(Comparator.comparing(SnapshotId::toString));
+        dataFiles.keySet().forEach(id -> unreadable.put(id, "finds no description of snapshot " + id));
+        all.readable().forEach(snapshot -> unreadable.remove(snapshot.id()));
+        all.unreadable().forEach(it -> unreadable.put(it.id(), it.toString()));
+        dataFiles.forEach((id, url) -> unreadable.computeIfPresent(
+                id, (same, why) -> why + ". To try its data, run: etcd-aws snapshot restore " + Shell.quote(url)));
+        return unreadable;
+    }
+
+    /** The clusters whose snapshots cannot be listed, with the reason. */
+    public Map<ClusterId, String> unlisted() throws IOException {
+        Map<ClusterId, String> unlisted = new LinkedHashMap<>();
+        catalog().unlisted().forEach((cluster, failure) -> unlisted.put(cluster, String.valueOf(failure.getMessage())));
+        return unlisted;
+    }
+
+    // How a moment is reached.
+
+    /** Finds the revisions of times in one cluster. A quorum has confirmed the present revision since {@code now}. */
+    public RevisionFinder finder(ClusterId cluster, Instant now, Optional<Long> present) throws IOException {
+        return new RevisionFinder(snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)));
+    }
+
+    /** Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary. */
+    public Moment resolve(Moment typed, Instant now, Optional<Confirmed> serving, Consumer<String> progress)
+            throws IOException, CommandFailed {
+        if (typed.time().isPresent()) {
+            return prove(
+                    typed.time().get(), new RevisionFinder(snapshots, catalog().readable(), now, serving), progress);
+        }
+        long revision = typed.revision().orElse(Long.MAX_VALUE);
+        if (serving.isPresent() && revision <= serving.get().revision()) {
+            try {
+                RevisionFinder.awaitRecorded(changesOf(serving.get().cluster()), revision, progress);
+            } catch (IOException e) {
+                // The failure is reported when the changes are fetched.
+            }
+        }
+        return typed;
+    }
+
+    private Moment prove(Instant time, RevisionFinder finder, Consumer<String> progress)
+            throws IOException, CommandFailed {
+
+        try {
+            return finder.prove(time, RevisionFinder.FOR_THE_RECORDER, progress);
+        } catch (RevisionFinder.Unproven e) {
+            boolean tooEarly = catalog().problem().isEmpty()
+                    && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
+            throw new CommandFailed(
+                    tooEarly ? ExitCode.CONFIGURATION : ExitCode.REFUSED,
+                    e.getMessage()
+                            + catalog()
+                                    .problem()
+                                    .map(it -> ". Note that etcd-aws " + it.getMessage())
+                                    .orElse("")
+                            + ". Nothing was changed. To choose another revision, see etcd-aws history");
+        }
+    }
+
+    /** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
+    public FetchedChanges fetchChanges(ClusterId cluster, long after, Moment until, long horizon, Path directory)
+            throws IOException {
+        return FetchedChanges.from(changesOf(cluster), after, until, horizon, directory);
+    }
+
+    /** Unpacks a snapshot into a new file, and checks it. */
+    public Path fetch(Snapshot snapshot, Path file) throws IOException {
+        try (InputStream data = snapshots.open(snapshot)) {
+            Files.copy(data, file);
+        }
+        return file;
+    }
+
+    @Override
+    public String toString() {
+        return snapshots.toString();
+    }
+}

@@ -1,0 +1,90 @@
+package io.etcdaws.backup.ports;
+
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the real members for a restore. */
+record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements RestorePorts.Peers {
+    private static final Logger log = LoggerFactory.getLogger(LivePeers.class);
+    private static final Duration PROBE = Duration.ofSeconds(2);
+
+    /** Probes all addresses at the same time, because most may be gone. */
+    @Override
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
+        addresses.forEach(address -> asked.put(address, client.probe(cluster.endpoint(address), PROBE)));
+        return addresses.stream()
+                .collect(Collectors.toMap(
+                        Function.identity(), it -> EtcdException.await(Objects.requireNonNull(asked.get(it)))));
+    }
+
+    @Override
+    public OptionalLong revision(Address address) {
+        try {
+            return EtcdException.await(client.revision(cluster.endpoint(address)));
+        } catch (EtcdException e) {
+            log.debug("{} does not report its revision", address, e);
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public OptionalLong usersVersion(Address member) {
+        try {
+            return OptionalLong.of(client.changesOf(cluster.endpoint(member)).usersVersion(OptionalLong.empty()));
+        } catch (EtcdException e) {
+            log.debug("{} does not report the version of its users", member, e);
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public Optional<ChangeSource.Confirmed> confirmed(Observation seen) {
+        try {
+            return seen.clusters()
+                    .serving()
+                    .flatMap(seen::healthyVoter)
+                    .map(voter -> client.changesOf(cluster.endpoint(voter)).confirmed());
+        } catch (EtcdException e) {
+            log.debug("the cluster does not confirm its revision", e);
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public MemberSnapshot snapshotOf(Address member) {
+        return EtcdException.await(client.snapshot(cluster.endpoint(member)));
+    }
+
+    @Override
+    public void endOldAlarms(Observation seen) {
+        try {
+            MemberId own = seen.identity().orElseThrow().member();
+            EtcdException.await(
+                    client.endAlarmsOfOthers(cluster.endpoint(seen.self().address()), own));
+        } catch (EtcdException e) {
+            log.warn(
+                    "cannot clear the alarms that came with the snapshot: {}. Run: etcdctl alarm disarm",
+                    e.getMessage());
+        }
+    }
+}

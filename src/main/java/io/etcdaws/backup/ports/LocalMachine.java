@@ -1,0 +1,43 @@
+package io.etcdaws.backup.ports;
+
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Gives a restore the lock and the installed etcd of this machine. */
+record LocalMachine(StartLock lock, HttpEtcdClient client) implements RestorePorts.Machine {
+    @Override
+    public boolean tryLock() {
+        return lock.tryTake();
+    }
+
+    @Override
+    public void unlock() {
+        lock.release();
+    }
+
+    @Override
+    public void requireMemory(long size) throws IOException, Drill.Skipped {
+        ScratchEtcd.requireMemory(size);
+    }
+
+    @Override
+    public Optional<String> serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped {
+        return new ScratchEtcd(client).serve(dataDirectory);
+    }
+
+    @Override
+    public Replay replay(EtcdTool tool) throws IOException {
+        try {
+            return Replay.withInstalledEtcd(tool, client);
+        } catch (Drill.Skipped e) {
+            throw new IOException("cannot replay the recorded changes, because " + e.getMessage(), e);
+        }
+    }
+}

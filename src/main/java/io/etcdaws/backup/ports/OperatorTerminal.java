@@ -1,0 +1,34 @@
+package io.etcdaws.backup.ports;
+
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.cli.Session;
+import java.io.InputStream;
+
+/** Lets a restore speak through the terminal of its command. */
+record OperatorTerminal(Session session) implements RestorePorts.Operator {
+    @Override
+    public InputStream standardInput() {
+        return session.terminal().input();
+    }
+
+    @Override
+    public void say(String line) {
+        session.say(line);
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return session.progress(label);
+    }
+
+    @Override
+    public boolean confirm(String question) throws CommandFailed {
+        return session.confirm(question);
+    }
+
+    @Override
+    public void warn(String line) {
+        session.terminal().errors().println(line);
+    }
+}
