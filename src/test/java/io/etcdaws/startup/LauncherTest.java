@@ -1,5 +1,6 @@
 package io.etcdaws.startup;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -171,6 +172,27 @@ final class LauncherTest {
                 .matches("--reuid=etcd .* --launcher-archive"));
         assertFalse(
                 launch("JVM_ARCHIVE=" + archive, "--once").variables().get(0).contains(archive.toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exit 1", "kill -KILL $PPID; exit"})
+    void aLaterStartCreatesTheClassArchiveAfterAFailure(String failure) throws Exception {
+        Path archive = directory.resolve("classes.jsa");
+        environment.put("JVM_ARCHIVE", archive.toString());
+        script("jdk/bin/java", """
+                for option; do
+                    case $option in -XX:ArchiveClassesAtExit=*)
+                        echo half > "${option#*=}"
+                        if mkdir "$0.failed"; then %s; fi
+                        echo whole > "${option#*=}";;
+                    esac
+                done
+                """.formatted(failure));
+
+        await().until(() -> Files.exists(archive) || launch("", "--once").code() != 0);
+
+        assertEquals("whole\n", Files.readString(archive));
+        await().until(() -> !Files.exists(Path.of(archive + ".making")));
     }
 
     private static void assertHasTheVariablesOf(String text, Result result) {
