@@ -161,9 +161,7 @@ class ArchitectureTest {
     void onlyScratchDirectoryMakesScratchSpace() {
         assertEquals(Set.of("ScratchDirectory"), usersOf("java.*(createTempDirectory|deleteOnExit).*"));
         // Their files lose their name at once, or are renamed into place.
-        assertEquals(
-                Set.of("AtomicFile", "DirectoryStore", "NamelessFile", "ScratchFile"),
-                usersOf("java.*createTempFile.*"));
+        assertEquals(Set.of("AtomicFile", "DirectoryStore", "NamelessFile"), usersOf("java.*createTempFile.*"));
     }
 
     private static Set<String> usersOf(String method) {

@@ -38,12 +38,12 @@ public final class Difference {
 
     private final Request request;
     private final Past past;
-    private final ScratchFile writes;
+    private final SpillBuffer writes;
     private final Map<Treatment, Long> counts = new EnumMap<>(Treatment.class);
     private final Map<Treatment, List<Listed>> listed = new EnumMap<>(Treatment.class);
     private long same;
 
-    private Difference(Request request, Past past, ScratchFile writes) {
+    private Difference(Request request, Past past, SpillBuffer writes) {
         this.request = request;
         this.past = past;
         this.writes = writes;
@@ -54,7 +54,7 @@ public final class Difference {
             Request request, KeySpace etcd, Optional<ClusterBackup> backup, Scratch scratch, Consumer<String> progress)
             throws IOException, CommandFailed {
         Past past = new Past.Reader(etcd, backup, request.selection(), scratch, progress).read(request.revision());
-        Difference difference = new Difference(request, past, scratch.newFile());
+        Difference difference = new Difference(request, past, scratch.newBuffer());
         Past.readRanges(etcd, request.selection(), KeySpace.NOW, difference::addPresent);
         difference.addDeletedBefore(Optional.empty());
         return difference;

@@ -23,8 +23,8 @@ final class PastKeys {
     private record Run(int number, DataInputStream rest, int left, PastKey next) {}
 
     private final Selection selection;
-    private final ScratchFile values;
-    private final ScratchFile sorted;
+    private final SpillBuffer values;
+    private final SpillBuffer sorted;
     private final TreeMap<Key, PastKey> recent = new TreeMap<>();
     private final PriorityQueue<Run> runs = new PriorityQueue<>(
             Comparator.comparing((Run run) -> run.next.key()).thenComparingInt(run -> -run.number));
@@ -32,8 +32,8 @@ final class PastKeys {
 
     PastKeys(Selection selection, Scratch scratch) throws IOException {
         this.selection = selection;
-        this.values = scratch.newFile();
-        this.sorted = scratch.newFile();
+        this.values = scratch.newBuffer();
+        this.sorted = scratch.newBuffer();
     }
 
     void add(KeyChange change) throws IOException {

@@ -19,7 +19,7 @@ public final class Scratch implements Closeable {
 
     private final Path parent;
     private final ScratchDirectory directory;
-    private final List<ScratchFile> files = new ArrayList<>();
+    private final List<SpillBuffer> buffers = new ArrayList<>();
 
     public Scratch(Path parent) throws IOException {
         directory = ScratchDirectory.in(parent);
@@ -30,10 +30,10 @@ public final class Scratch implements Closeable {
         return directory.path();
     }
 
-    ScratchFile newFile() throws IOException {
-        ScratchFile file = new ScratchFile(this);
-        files.add(file);
-        return file;
+    SpillBuffer newBuffer() {
+        SpillBuffer buffer = new SpillBuffer(this);
+        buffers.add(buffer);
+        return buffer;
     }
 
     void requireSpace(long bytes) throws IOException {
@@ -53,8 +53,8 @@ public final class Scratch implements Closeable {
     @Override
     public void close() throws IOException {
         directory.close();
-        for (ScratchFile file : files) {
-            file.close();
+        for (SpillBuffer buffer : buffers) {
+            buffer.close();
         }
     }
 }

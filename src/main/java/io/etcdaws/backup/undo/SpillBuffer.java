@@ -1,53 +1,54 @@
 package io.etcdaws.backup.undo;
 
 import io.etcdaws.platform.files.BulkInputStream;
+import io.etcdaws.platform.files.NamelessFile;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 
-/** A file that is written at its end and read anywhere. It has no name, so no key or value stays behind if the program is killed. */
-final class ScratchFile implements Closeable {
+/** Holds bytes that do not fit into memory in a {@link NamelessFile}. It joins small writes, and checks the free space. */
+final class SpillBuffer implements Closeable {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
 
     private final Scratch scratch;
-    private final FileChannel channel;
-    private final OutputStream end;
-    private long size;
+    private final NamelessFile file;
+    private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
     private long checked;
 
-    ScratchFile(Scratch scratch) throws IOException {
+    SpillBuffer(Scratch scratch) {
         this.scratch = scratch;
-        this.channel = FileChannel.open(
-                Files.createTempFile(scratch.directory(), "", ""),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
-        this.end = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+        this.file = new NamelessFile(scratch.directory());
     }
 
     long size() {
-        return size;
+        return file.size() + unwritten.position();
     }
 
     /** Returns where the bytes begin. */
     long append(byte[] bytes) throws IOException {
-        if (size + bytes.length > checked) {
+        long start = size();
+        if (start + bytes.length > checked) {
             scratch.requireSpace(BYTES_BETWEEN_CHECKS + bytes.length);
-            checked = size + bytes.length + BYTES_BETWEEN_CHECKS;
+            checked = start + bytes.length + BYTES_BETWEEN_CHECKS;
         }
-        end.write(bytes);
-        size += bytes.length;
-        return size - bytes.length;
+        if (bytes.length > unwritten.remaining()) {
+            flush();
+        }
+        if (bytes.length > BUFFER_BYTES) {
+            file.append(ByteBuffer.wrap(bytes));
+        } else {
+            unwritten.put(bytes);
+        }
+        return start;
+    }
+
+    private void flush() throws IOException {
+        file.append(unwritten.flip());
+        unwritten.clear();
     }
 
     byte[] read(long position, int length) throws IOException {
@@ -59,14 +60,17 @@ final class ScratchFile implements Closeable {
     }
 
     private InputStream bytesFrom(long start) throws IOException {
-        end.flush();
+        flush();
         return new BulkInputStream() {
             private long position = start;
 
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
-                int count = channel.read(ByteBuffer.wrap(into, from, length), position);
-                position += Math.max(0, count);
+                if (position >= file.size()) {
+                    return -1;
+                }
+                int count = file.read(ByteBuffer.wrap(into, from, length), position);
+                position += count;
                 return count;
             }
         };
@@ -74,6 +78,6 @@ final class ScratchFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        file.close();
     }
 }
