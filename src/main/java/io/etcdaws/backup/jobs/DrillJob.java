@@ -74,6 +74,20 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
      */
     record Skip(String why, Optional<SnapshotId> drilled, boolean lasts) {}
 
+    /** Says why one drill has failed, or why it was skipped. */
+    private record Outcome(Optional<String> failure, Optional<Drill.Skipped> skipped) {
+        static final Outcome NO_PROBLEM = new Outcome(Optional.empty(), Optional.empty());
+
+        boolean wasNotCompared() {
+            return skipped.filter(Drill.NotCompared.class::isInstance).isPresent();
+        }
+
+        Optional<Skip> skipAfter(Optional<Skip> earlier, Optional<SnapshotId> drilled) {
+            return skipped.map(
+                    e -> new Skip(String.valueOf(e.getMessage()), drilled, earlier.isPresent() || !wasNotCompared()));
+        }
+    }
+
     @Override
     public State initial() {
         return new State(
@@ -118,50 +132,48 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
     private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
         Optional<SnapshotId> drilled = snapshots.lastDrilled();
-        Optional<Snapshot> chosen = latest.saved()
-                .filter(it -> !latest.saved().equals(before.handled())
-                        && occasion.hasReached(before.nextAttempt())
-                        && !isRecent(drilled, it.takenAt()));
+        Optional<Snapshot> chosen = justSaved(before, latest, occasion).filter(it -> !isRecent(drilled, it.takenAt()));
         Instant next = chosen.isPresent() ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
         boolean repeats = chosen.isEmpty() && isRepeatDue(before, occasion);
         if (repeats && drilled.isEmpty() && isFirst(occasion)) {
-            ClusterId cluster =
-                    SeenCluster.in(occasion.seen()).orElseThrow().view().id();
-            chosen = snapshots
-                    .newest(cluster, occasion.wallClock().plus(latest.listing().ahead()))
-                    .flatMap(snapshots::readable);
+            chosen = newest(snapshots, latest.listing(), occasion);
         }
+        Outcome outcome =
+                chosen.map(it -> drill(snapshots, it, occasion.seen())).orElse(Outcome.NO_PROBLEM);
+        boolean asks = repeats && outcome.wasNotCompared();
         Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
-        Optional<String> own = Optional.empty();
-        boolean asks = false;
-        if (chosen.isPresent()) {
-            try {
-                own = drill(snapshots, chosen.get(), occasion.seen());
-                skip = Optional.empty();
-            } catch (Drill.Skipped e) {
-                log.info(
-                        "the drill has not proven snapshot {}: {}", chosen.get().id(), e.getMessage());
-                asks = repeats && e instanceof Drill.NotCompared;
-                boolean lasts = skip.isPresent() || !(e instanceof Drill.NotCompared);
-                skip = asks ? skip : Optional.of(new Skip(String.valueOf(e.getMessage()), drilled, lasts));
-            }
-        }
-        Optional<Repeat> repeat = Optional.empty();
-        if (drilled.isEmpty() && snapshots.lastDrilled().isEmpty()) {
-            Instant now = parts.clock().instant();
-            Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
-            repeat = Optional.of(
-                    repeats ? planned.next(now, asks) : new Repeat(planned.since(), planned.pause(), Optional.empty()));
-        }
-        Optional<String> noted = snapshots.failedDrill();
+        Optional<Repeat> repeat = drilled.isEmpty() && snapshots.lastDrilled().isEmpty()
+                ? Optional.of(nextRepeat(before, repeats, asks))
+                : Optional.empty();
         State after = new State(
                 latest.listing(),
                 latest.saved(),
                 asks ? Instant.MIN : next,
-                noted.isPresent() ? noted : own,
-                skip,
+                snapshots.failedDrill().or(outcome::failure),
+                chosen.isEmpty() || asks ? skip : outcome.skipAfter(skip, drilled),
                 repeat);
         return state -> after;
+    }
+
+    private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, Occasion occasion) {
+        return latest.saved()
+                .filter(it -> !latest.saved().equals(before.handled()) && occasion.hasReached(before.nextAttempt()));
+    }
+
+    private static Optional<Snapshot> newest(Snapshots snapshots, SnapshotListing listing, Occasion occasion)
+            throws IOException {
+        ClusterId cluster = SeenCluster.in(occasion.seen()).orElseThrow().view().id();
+        return snapshots
+                .newest(cluster, occasion.wallClock().plus(listing.ahead()))
+                .flatMap(snapshots::readable);
+    }
+
+    private Repeat nextRepeat(State before, boolean repeated, boolean asksForSnapshot) {
+        Instant now = parts.clock().instant();
+        Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
+        return repeated
+                ? planned.next(now, asksForSnapshot)
+                : new Repeat(planned.since(), planned.pause(), Optional.empty());
     }
 
     private static boolean isRecent(Optional<SnapshotId> drilled, Instant now) {
@@ -170,16 +182,17 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
                 .isPresent();
     }
 
-    /** Returns why it has failed. */
-    private Optional<String> drill(Snapshots snapshots, Snapshot snapshot, Observation seen) throws Drill.Skipped {
+    private Outcome drill(Snapshots snapshots, Snapshot snapshot, Observation seen) {
         try {
             log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
-
+            return Outcome.NO_PROBLEM;
+        } catch (Drill.Skipped e) {
+            log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());
+            return new Outcome(Optional.empty(), Optional.of(e));
         } catch (IOException | RuntimeException e) {
             log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
-            return Optional.of(snapshot.point() + ": " + JobFailure.reason(e));
+            return new Outcome(Optional.of(snapshot.point() + ": " + JobFailure.reason(e)), Optional.empty());
         }
-        return Optional.empty();
     }
 
     @Override
