@@ -1,6 +1,6 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.record.SnapshotWishes;
+import io.etcdaws.backup.record.SnapshotRequests;
 import io.etcdaws.backup.rules.RecorderTurn;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves the snapshots that the recording asks for, see {@link SnapshotWishes}. */
+/** Saves the snapshots that the recording asks for, see {@link SnapshotRequests}. */
 public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
 
@@ -23,7 +23,7 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
     private static final int MOST_PER_INTERVAL = 30;
 
     /** {@code saving} holds from when a snapshot is due until its work has ended. */
-    public record State(Optional<SnapshotWishes.Wish> granted, Instant next, boolean saving) {}
+    public record State(Optional<SnapshotRequests.Request> fulfilled, Instant next, boolean saving) {}
 
     @Override
     public State initial() {
@@ -37,13 +37,13 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof RecordJob.State recording && recording.wish().isPresent();
+        return other instanceof RecordJob.State recording && recording.request().isPresent();
     }
 
     @Override
     public State observed(State state, Occasion occasion) {
         return new State(
-                state.granted(),
+                state.fulfilled(),
                 state.next(),
                 state.saving() || wanted(state, occasion).isPresent());
     }
@@ -51,29 +51,31 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
         return Work.when(state.saving(), BackupJob.copyDeadline(occasion.seen()), () -> {
-            Optional<SnapshotWishes.Wish> wish = wanted(state, occasion);
-            return wish.isPresent() ? save(wish.get(), occasion) : it -> new State(it.granted(), it.next(), false);
+            Optional<SnapshotRequests.Request> request = wanted(state, occasion);
+            return request.isPresent()
+                    ? save(request.get(), occasion)
+                    : it -> new State(it.fulfilled(), it.next(), false);
         });
     }
 
-    private static Optional<SnapshotWishes.Wish> wanted(State state, Occasion occasion) {
+    private static Optional<SnapshotRequests.Request> wanted(State state, Occasion occasion) {
         return occasion.stateOf(RecordJob.State.class)
-                .flatMap(RecordJob.State::wish)
-                .filter(wish -> !state.granted().equals(Optional.of(wish)) && occasion.hasReached(state.next()))
-                .filter(wish ->
+                .flatMap(RecordJob.State::request)
+                .filter(request -> !state.fulfilled().equals(Optional.of(request)) && occasion.hasReached(state.next()))
+                .filter(request ->
                         !RecorderTurn.of(occasion.seen(), occasion.agreement()).differs());
     }
 
-    /** If another snapshot has the same name, it may have begun before the wish. */
-    private UnaryOperator<State> save(SnapshotWishes.Wish wish, Occasion occasion) throws IOException {
+    /** If another snapshot has the same name, it may have begun before the request. */
+    private UnaryOperator<State> save(SnapshotRequests.Request request, Occasion occasion) throws IOException {
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
         Instant now = snapshots.now();
         Optional<Snapshot> saved =
                 snapshots.saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
-        saved.ifPresent(
-                it -> log.info("saved snapshot {} (revision {}), because {}", it.id(), it.revision(), wish.because()));
+        saved.ifPresent(it ->
+                log.info("saved snapshot {} (revision {}), because {}", it.id(), it.revision(), request.because()));
         return state -> saved.isPresent()
-                ? new State(Optional.of(wish), occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)), false)
-                : new State(state.granted(), occasion.now().plus(retryAfter()), false);
+                ? new State(Optional.of(request), occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)), false)
+                : new State(state.fulfilled(), occasion.now().plus(retryAfter()), false);
     }
 }

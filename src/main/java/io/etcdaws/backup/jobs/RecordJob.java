@@ -2,7 +2,7 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.changes.Overflow;
 import io.etcdaws.backup.record.ClusterRecorder;
-import io.etcdaws.backup.record.SnapshotWishes;
+import io.etcdaws.backup.record.SnapshotRequests;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecorderTurn;
 import io.etcdaws.model.Condition;
@@ -32,7 +32,10 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
 
     /** The end of the last step. The times are on the monotonic clock. */
     public record State(
-            Instant at, Instant nextStep, Optional<RecorderState> recorder, Optional<SnapshotWishes.Wish> wish) {
+            Instant at,
+            Instant nextStep,
+            Optional<RecorderState> recorder,
+            Optional<SnapshotRequests.Request> request) {
         Optional<RecorderState.Failure> failure() {
             return recorder.flatMap(RecorderState::failure);
         }
@@ -101,7 +104,7 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
                         .filter(latest::isAfter)
                         .orElse(latest),
                 recorder.map(it -> it.state(failure)),
-                recorder.flatMap(it -> it.wishes().latest()));
+                recorder.flatMap(it -> it.requests().latest()));
         return state -> after;
     }
 
@@ -112,8 +115,8 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
 
         if (recorder.isPresent()) {
             occasion.stateOf(ExtraSnapshotJob.State.class)
-                    .flatMap(ExtraSnapshotJob.State::granted)
-                    .ifPresent(recorder.get().wishes()::granted);
+                    .flatMap(ExtraSnapshotJob.State::fulfilled)
+                    .ifPresent(recorder.get().requests()::fulfilled);
             Optional<ChangeSource.Confirmed> confirmed;
             try {
                 recorder.get().saveIfDue(member, turn);

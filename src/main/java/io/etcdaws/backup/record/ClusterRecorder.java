@@ -47,10 +47,10 @@ public final class ClusterRecorder {
 
     private final ClusterId cluster;
     private final Parts parts;
-    private final Sightings sightings;
+    private final RevisionTimes revisionTimes;
     private final Timekeeper times;
     private final Hashes hashes;
-    private final SnapshotWishes extra;
+    private final SnapshotRequests requests;
     private final SavedChanges saved;
     private final OwnRevisions own;
 
@@ -68,16 +68,16 @@ public final class ClusterRecorder {
     public ClusterRecorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
         this.cluster = cluster;
         this.parts = parts;
-        this.sightings = new Sightings(parts.monotonic());
-        this.times = new Timekeeper(snapshots, sightings, parts.clock(), parts.monotonic());
+        this.revisionTimes = new RevisionTimes(parts.monotonic());
+        this.times = new Timekeeper(snapshots, revisionTimes, parts.clock(), parts.monotonic());
         this.hashes = new Hashes(parts.monotonic());
-        this.extra = new SnapshotWishes(parts.monotonic());
-        this.saved = new SavedChanges(snapshots, cluster, extra);
+        this.requests = new SnapshotRequests(parts.monotonic());
+        this.saved = new SavedChanges(snapshots, cluster, requests);
         this.own = new OwnRevisions(snapshots.changesOf(cluster));
     }
 
-    public SnapshotWishes wishes() {
-        return extra;
+    public SnapshotRequests requests() {
+        return requests;
     }
 
     public ClusterId cluster() {
@@ -108,7 +108,7 @@ public final class ClusterRecorder {
         } else if (recording.isPresent() && !now.isBefore(nextSave)) {
             nextSave = now.plus(parts.interval());
             // If each save fails, no step comes as far as asking the member, and nothing would seem to wait.
-            sightings.saw(recording.get().received());
+            revisionTimes.saw(recording.get().received());
             boolean written = save(recording.get(), member, turn);
             if (written && !turn.isFirst() && saved.hasRival(turn)) {
                 log.info("another node records the changes again");
@@ -146,7 +146,7 @@ public final class ClusterRecorder {
 
     /** Begins, continues or ends the recording. */
     public void proceed(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
-        sightings.saw(ofMember);
+        revisionTimes.saw(ofMember);
         if (recording.isPresent()) {
             supervise(recording.get(), member, ofMember, turn);
         }
@@ -156,7 +156,7 @@ public final class ClusterRecorder {
 
         // Last, so that the changes are recorded even if this fails.
         if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
-            extra.sawUsers(member.usersVersion(extra.usersSeen()));
+            requests.sawUsers(member.usersVersion(requests.usersSeen()));
             nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
         }
         if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextLossCheck)) {
@@ -182,7 +182,7 @@ public final class ClusterRecorder {
         }
         Optional<RecordedHash> hash = hashes.upTo(batch.last(), member);
         sealed = Optional.of(new Sealed(
-                batch.seal(hash, times.upTo(batch.last()), extra.usersSaved().orElse(0), turn.rank()), batch));
+                batch.seal(hash, times.upTo(batch.last()), requests.usersSaved().orElse(0), turn.rank()), batch));
         writeSealed();
         return true;
     }
@@ -202,7 +202,7 @@ public final class ClusterRecorder {
         Optional<Exception> end = current.end();
         Instant now = parts.monotonic().instant();
         progress = progress.reaching(current.changes(), now);
-        if (end.isEmpty() && !progress.hasStalled(sightings.since(current.received()), now)) {
+        if (end.isEmpty() && !progress.hasStalled(revisionTimes.since(current.received()), now)) {
             return;
         }
         save(current, member, turn);
@@ -260,7 +260,7 @@ public final class ClusterRecorder {
     }
 
     private Duration unsavedFor() {
-        return sightings.since(saved.revision());
+        return revisionTimes.since(saved.revision());
     }
 
     /** Saves all that the watch sends in time, before the process or its configuration ends. */

@@ -29,7 +29,7 @@ final class SavedChanges {
 
     private final Snapshots snapshots;
     private final ChangeFiles files;
-    private final SnapshotWishes extra;
+    private final SnapshotRequests requests;
     private final LossCheck losses;
 
     /** The last two files of the present recording: a rival may always save just after this node has looked. */
@@ -45,10 +45,10 @@ final class SavedChanges {
     private Optional<ChangeFile> lost = Optional.empty();
     private Overlap overlap = new Overlap();
 
-    SavedChanges(Snapshots snapshots, ClusterId cluster, SnapshotWishes extra) {
+    SavedChanges(Snapshots snapshots, ClusterId cluster, SnapshotRequests requests) {
         this.snapshots = snapshots;
         this.files = snapshots.changesOf(cluster);
-        this.extra = extra;
+        this.requests = requests;
         this.losses = new LossCheck(snapshots, files);
     }
 
@@ -114,15 +114,15 @@ final class SavedChanges {
                         revision() - snapshotRevision,
                         ofMember - snapshotRevision,
                         member.bytesInUse() - snapshotBytes));
-        if (!extra.isPending()
+        if (!requests.isPending()
                 && files.lastAfter(snapshotRevision, ChangeFile::gap).isPresent()) {
-            extra.want("the recorded changes have a gap");
+            requests.add("the recorded changes have a gap");
         }
-        if (!extra.isPending()
+        if (!requests.isPending()
                 && !files.suspectBetween(snapshotRevision, Long.MAX_VALUE).isEmpty()) {
-            extra.want("some recorded changes are suspect");
+            requests.add("some recorded changes are suspect");
         }
-        if (!extra.isPending() && newest.filter(file -> !file.gap()).isPresent()) {
+        if (!requests.isPending() && newest.filter(file -> !file.gap()).isPresent()) {
             readLastFile(newest.get());
         }
     }
@@ -153,7 +153,7 @@ final class SavedChanges {
             ChangeReader.read(content, files.cluster(), file, new ChangeListener() {
                 @Override
                 public void usersSaved(long version) {
-                    extra.usersWereSaved(version);
+                    requests.usersWereSaved(version);
                 }
 
                 @Override
@@ -163,7 +163,7 @@ final class SavedChanges {
             });
         } catch (ChangeReader.Unreadable | NoSuchFileException e) {
             overlap = new Overlap();
-            extra.want("the last file of changes cannot be read");
+            requests.add("the last file of changes cannot be read");
         }
     }
 
@@ -173,7 +173,7 @@ final class SavedChanges {
         bytesSinceSnapshot += batch.bytes();
         if (batch.lacksAnswer()) {
             // A snapshot has all leases, and needs no leader.
-            extra.want("etcd did not tell the time to live of a lease");
+            requests.add("etcd did not tell the time to live of a lease");
         }
         own.add(file);
         if (own.size() > 2) {
@@ -183,10 +183,10 @@ final class SavedChanges {
 
     /** Asks for a snapshot if there are too many changes since the last one. */
     void limitBacklog() throws IOException {
-        if (isBacklogTooLong() && !extra.isPending()) {
+        if (isBacklogTooLong() && !requests.isPending()) {
             readSnapshotRevision();
             if (isBacklogTooLong()) {
-                extra.want("a restore would have to replay too many changes");
+                requests.add("a restore would have to replay too many changes");
             }
         }
     }
@@ -195,19 +195,19 @@ final class SavedChanges {
     void lookForLosses(Instant now, int rank) throws IOException {
         OptionalLong first = losses.firstLost(revision());
         if (first.isEmpty()
-                || (extra.isPending()
+                || (requests.isPending()
                         && lost.filter(it -> it.first() == first.getAsLong()).isPresent())) {
             return;
         }
         lost = Optional.of(new ChangeFile(first.getAsLong(), revision(), now, rank, true));
         // A snapshot that is on its way ends this gap, too.
-        if (!extra.isPending()) {
+        if (!requests.isPending()) {
             log.warn(
                     "files have vanished from {}, so {} can be restored. Saving a new snapshot. Check that the location stays mounted,"
                             + " and that nothing else deletes files there",
                     snapshots,
                     first.getAsLong() == 1 ? "nothing" : "nothing after revision " + (first.getAsLong() - 1));
-            extra.want("files have vanished from the store");
+            requests.add("files have vanished from the store");
         }
     }
 
@@ -231,7 +231,7 @@ final class SavedChanges {
                 because);
         newest = Optional.of(gap);
         if (last > snapshotRevision) {
-            extra.want("the recorded changes have a gap");
+            requests.add("the recorded changes have a gap");
         }
     }
 

@@ -41,7 +41,7 @@ final class Timekeeper {
     }
 
     private final Snapshots store;
-    private final Sightings sightings;
+    private final RevisionTimes revisionTimes;
     private final InstantSource wall;
     private final InstantSource monotonic;
     private final TreeMap<Long, Read> reads = new TreeMap<>();
@@ -55,9 +55,9 @@ final class Timekeeper {
     private long dated;
     private long datedFrom;
 
-    Timekeeper(Snapshots store, Sightings sightings, InstantSource wall, InstantSource monotonic) {
+    Timekeeper(Snapshots store, RevisionTimes revisionTimes, InstantSource wall, InstantSource monotonic) {
         this.store = store;
-        this.sightings = sightings;
+        this.revisionTimes = revisionTimes;
         this.wall = wall;
         this.monotonic = monotonic;
         this.offset = Duration.between(monotonic.instant(), wall.instant());
@@ -74,12 +74,12 @@ final class Timekeeper {
             reads.put(read.getKey(), read.getValue().unwatched());
         }
         dated = revision;
-        return timeOf(sightings.timeOf(revision));
+        return timeOf(revisionTimes.timeOf(revision));
     }
 
     /** A read through a quorum has just given this revision. */
     synchronized void confirmed(long revision, Instant asked) {
-        sightings.saw(revision);
+        revisionTimes.saw(revision);
         Instant now = monotonic.instant();
         long watchedAfter = previous.filter(it -> FileTimes.keptUp(it.lastAsked(), now))
                 .map(Read::revision)
@@ -110,7 +110,7 @@ final class Timekeeper {
     /** The next file still says how long the saved revision was the last. */
     synchronized void saved(long revision) {
         reads.headMap(revision).clear();
-        sightings.forgetUpTo(revision);
+        revisionTimes.forgetUpTo(revision);
     }
 
     /** Blocks while it asks the store for its time, if that is due. */

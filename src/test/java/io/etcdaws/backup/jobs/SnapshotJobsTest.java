@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.record.SnapshotWishes;
+import io.etcdaws.backup.record.SnapshotRequests;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -427,7 +427,7 @@ class SnapshotJobsTest {
                 now,
                 now,
                 Optional.empty(),
-                Optional.of(new SnapshotWishes.Wish(now, "of a gap", OptionalLong.empty()))));
+                Optional.of(new SnapshotRequests.Request(now, "of a gap", OptionalLong.empty()))));
         jobs.settle();
         jobs.awaitsWork = true;
         verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());

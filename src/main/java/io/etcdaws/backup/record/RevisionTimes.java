@@ -6,16 +6,18 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** When this node first saw that its member had reached a revision, on the monotonic clock. That dates changes which are recorded late. Thread-safe. */
-final class Sightings {
-    /** More than an hour. Later changes get the time at which they are recorded. */
+/**
+ * Remembers when this node first saw its member at each revision, on the monotonic clock. These times date the changes that are
+ * recorded late. The class is thread-safe.
+ */
+final class RevisionTimes {
+    /** This is enough for more than an hour. Later changes get the time at which they are recorded. */
     private static final int MOST = 2000;
 
     private final InstantSource monotonic;
     private final TreeMap<Long, Instant> byRevision = new TreeMap<>();
 
-    Sightings(InstantSource monotonic) {
-
+    RevisionTimes(InstantSource monotonic) {
         this.monotonic = monotonic;
     }
 
@@ -29,13 +31,13 @@ final class Sightings {
         byRevision.headMap(revision, true).clear();
     }
 
-    /** The earliest time at which the revision is known to have existed. So a restore to a time never includes a later change. */
+    /** Returns the earliest time at which the revision is known to have existed. So a restore to a time never includes a later change. */
     synchronized Instant timeOf(long revision) {
         Map.Entry<Long, Instant> first = byRevision.ceilingEntry(revision);
         return first == null ? monotonic.instant() : first.getValue();
     }
 
-    /** How long the member has had a later revision. */
+    /** Returns how long the member has had a later revision. */
     synchronized Duration since(long revision) {
         Map.Entry<Long, Instant> first = byRevision.higherEntry(revision);
         return first == null ? Duration.ZERO : Duration.between(first.getValue(), monotonic.instant());

@@ -8,40 +8,40 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Asks for a snapshot when the changes alone would not give a good restore. Another job saves it, while the recording goes on. */
-public final class SnapshotWishes {
-    /** A snapshot that begins after the wish has this version of the users and roles. */
-    public record Wish(Instant at, String because, OptionalLong users) {}
+public final class SnapshotRequests {
+    /** A snapshot that begins after the request has this version of the users and roles. */
+    public record Request(Instant at, String because, OptionalLong users) {}
 
     private final InstantSource monotonic;
-    private final List<Wish> open = new ArrayList<>();
+    private final List<Request> open = new ArrayList<>();
     private OptionalLong usersSeen = OptionalLong.empty();
     private OptionalLong usersSaved = OptionalLong.empty();
 
-    SnapshotWishes(InstantSource monotonic) {
+    SnapshotRequests(InstantSource monotonic) {
         this.monotonic = monotonic;
     }
 
-    void want(String because) {
-        open.add(new Wish(monotonic.instant(), because, usersSeen));
+    void add(String because) {
+        open.add(new Request(monotonic.instant(), because, usersSeen));
     }
 
     boolean isPending() {
         return !open.isEmpty();
     }
 
-    /** Its snapshot also grants the earlier wishes. */
-    public Optional<Wish> latest() {
+    /** Returns the newest open request. Its snapshot also fulfills the earlier ones. */
+    public Optional<Request> latest() {
         return isPending() ? Optional.of(open.get(open.size() - 1)) : Optional.empty();
     }
 
-    public void granted(Wish wish) {
-        if (open.contains(wish) && wish.users().isPresent()) {
-            usersSaved = wish.users();
+    public void fulfilled(Request request) {
+        if (open.contains(request) && request.users().isPresent()) {
+            usersSaved = request.users();
         }
-        open.subList(0, open.lastIndexOf(wish) + 1).clear();
+        open.subList(0, open.lastIndexOf(request) + 1).clear();
     }
 
-    /** The version of the users and roles that a snapshot is known to have. */
+    /** Returns the version of the users and roles that a snapshot is known to have. */
     OptionalLong usersSaved() {
         return usersSaved;
     }
@@ -50,19 +50,19 @@ public final class SnapshotWishes {
         return usersSeen;
     }
 
-    /** What the node that recorded before knew about that. */
+    /** Takes over the saved version from the node that recorded before. */
     void usersWereSaved(long version) {
         usersSaved = OptionalLong.of(version);
         usersSeen = usersSaved;
     }
 
-    /** A watch does not show users and roles. */
+    /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. */
     void sawUsers(long version) {
         if (usersSaved.isEmpty()) {
             usersWereSaved(version);
         } else if (!usersSeen.equals(OptionalLong.of(version))) {
             usersSeen = OptionalLong.of(version);
-            want("etcd's users or roles have changed");
+            add("etcd's users or roles have changed");
         }
     }
 }
