@@ -1,5 +1,6 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.backup.record.SnapshotRequests;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotTurn;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,18 +53,20 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
             Optional<String> failure,
             Optional<Skip> skip,
             Optional<Repeat> repeat) {
-        Optional<Instant> askedForSnapshotAt() {
-            return repeat.flatMap(Repeat::askedForSnapshotAt);
+        Optional<SnapshotRequests.Request> request() {
+            return repeat.flatMap(Repeat::request);
         }
     }
 
     /** When the first drill is tried again. The pause doubles each time. */
-    record Repeat(Instant since, Duration pause, Optional<Instant> askedForSnapshotAt) {
+    record Repeat(Instant since, Duration pause, Optional<SnapshotRequests.Request> request) {
         Repeat next(Instant now, boolean asksForSnapshot) {
             return new Repeat(
                     now,
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
-                    Optional.of(now).filter(any -> asksForSnapshot));
+                    Optional.of(new SnapshotRequests.Request(
+                                    now, "the first restore drill needs one", OptionalLong.empty()))
+                            .filter(any -> asksForSnapshot));
         }
     }
 
@@ -101,7 +105,7 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof SnapshotJob.State;
+        return other instanceof SnapshotJob.State || other instanceof ExtraSnapshotJob.State;
     }
 
     @Override
@@ -109,15 +113,19 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
         return occasion.stateOf(SnapshotJob.State.class)
                 .filter(it -> !it.missing()
                         && (!it.listing().equals(state.listing())
+                                || requested(state, occasion).isPresent()
                                 || (it.problem().isEmpty() && isRepeatDue(state, occasion))))
                 .map(it -> new Work<>(
                         BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY),
                         () -> check(state, it, occasion)));
     }
 
-    /** The other nodes only look whether their condition has ended. */
+    /** A repeat waits for a snapshot that is being saved. The other nodes only look whether their condition has ended. */
     private boolean isRepeatDue(State state, Occasion occasion) {
         return occasion.fresh()
+                && occasion.stateOf(ExtraSnapshotJob.State.class)
+                        .filter(ExtraSnapshotJob.State::saving)
+                        .isEmpty()
                 && state.repeat()
                         .filter(it -> occasion.hasReached(it.since().plus(it.pause())))
                         .isPresent()
@@ -157,7 +165,13 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
 
     private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, Occasion occasion) {
         return latest.saved()
-                .filter(it -> !latest.saved().equals(before.handled()) && occasion.hasReached(before.nextAttempt()));
+                .filter(it -> !latest.saved().equals(before.handled()) && occasion.hasReached(before.nextAttempt()))
+                .or(() -> requested(before, occasion));
+    }
+
+    private static Optional<Snapshot> requested(State state, Occasion occasion) {
+        return occasion.stateOf(ExtraSnapshotJob.State.class)
+                .flatMap(extra -> state.request().flatMap(extra::savedFor));
     }
 
     private static Optional<Snapshot> newest(Snapshots snapshots, SnapshotListing listing, Occasion occasion)

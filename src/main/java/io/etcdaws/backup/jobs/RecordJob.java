@@ -115,8 +115,7 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
 
         if (recorder.isPresent()) {
             occasion.stateOf(ExtraSnapshotJob.State.class)
-                    .flatMap(ExtraSnapshotJob.State::fulfilled)
-                    .ifPresent(recorder.get().requests()::fulfilled);
+                    .ifPresent(it -> it.fulfilled().forEach(recorder.get().requests()::fulfilled));
             Optional<ChangeSource.Confirmed> confirmed;
             try {
                 recorder.get().saveIfDue(member, turn);

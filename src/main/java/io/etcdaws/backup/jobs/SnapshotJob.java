@@ -79,17 +79,11 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
         boolean marked = occasion.stateOf(MarkSuspectJob.State.class)
                 .filter(it -> !it.markedAt().isBefore(known.at()))
                 .isPresent();
-        boolean asked = drillAskedAt(occasion).filter(known.at()::isBefore).isPresent();
         boolean due = location().isPresent()
                 && SeenCluster.in(occasion.seen()).isPresent()
-                && (asked
-                        || (occasion.hasReached(known.at().plus(retryAfter()))
-                                && isDue(marked ? known.withoutNewest() : known, occasion)));
-        return Work.when(due, STORE_DEADLINE, () -> look(known, asked, occasion));
-    }
-
-    private static Optional<Instant> drillAskedAt(Occasion occasion) {
-        return occasion.stateOf(DrillJob.State.class).flatMap(DrillJob.State::askedForSnapshotAt);
+                && occasion.hasReached(known.at().plus(retryAfter()))
+                && isDue(marked ? known.withoutNewest() : known, occasion);
+        return Work.when(due, STORE_DEADLINE, () -> look(known, occasion));
     }
 
     private boolean isDue(SnapshotListing listing, Occasion occasion) {
@@ -104,12 +98,12 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
         return SeenCluster.in(occasion.seen()).orElseThrow().view().id();
     }
 
-    private UnaryOperator<State> look(SnapshotListing known, boolean asked, Occasion occasion) throws IOException {
+    private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
         SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
-        return state -> (asked || isDue(listing, occasion)) && turn(occasion).eligible()
+        return state -> isDue(listing, occasion) && turn(occasion).eligible()
                 ? new State(listing, true, state.saved(), state.problem(), state.backups())
                 : succeeded(listing, state.saved(), occasion);
     }
@@ -133,11 +127,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
         Instant here = parts.clock().instant();
         Instant name = SnapshotTurn.lastDue(now, interval());
-        boolean upToDate = known.isUpToDate(interval(), now.minus(known.ahead()));
-        if (upToDate && drillAskedAt(occasion).isPresent()) {
-            log.info("saving a snapshot for the first restore drill");
-            name = now;
-        } else if (upToDate) {
+        if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
                             + " because there was none for {}",

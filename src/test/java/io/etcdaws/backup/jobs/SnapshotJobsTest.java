@@ -72,7 +72,7 @@ class SnapshotJobsTest {
         ChangeSource member =
                 JobBench.answering(ChangeSource.class, Map.of("snapshot", () -> EtcdException.await(stream())));
         jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> member));
-        jobs.start("snapshot", "drill", "prune", "mark-suspect");
+        jobs.start("snapshot", "extra-snapshot", "drill", "prune", "mark-suspect");
     }
 
     @Test
@@ -413,7 +413,7 @@ class SnapshotJobsTest {
 
     @Test
     void marksAnExtraSnapshotThatWasStillBeingUploaded() throws IOException {
-        jobs.start("extra-snapshot");
+
         round();
         now = now.plusSeconds(60);
         CompletableFuture<Boolean> uploaded = new CompletableFuture<>();
