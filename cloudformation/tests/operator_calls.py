@@ -41,6 +41,8 @@ deploy stack etcd template.yaml --skip-quorum-check --yes
 deploy quickstart
 deploy quickstart etcd --upload s3://bucket/a
 deploy quickstart quick --parameter Size=2 --java none --skip-permission-check --yes
+deploy quickstart quick --java none --skip-permission-check --skip-limit-check --yes
+deploy stack etcd template.yaml --skip-limit-check --yes
 deploy stack unchanged template.yaml
 deploy stack busy template.yaml --yes
 destroy

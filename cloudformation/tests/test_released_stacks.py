@@ -189,7 +189,7 @@ class ReleasedStacksTest(unittest.TestCase):
         return ((release, path.stem) for release, root in RELEASES.items() for path in sorted(root.glob("cloudformation/*.yaml")))
 
     def test_allReleasesAreCompared(self) -> None:
-        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21"}, {release for release, _ in self.released_templates()})
+        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21", "5e8e247d"}, {release for release, _ in self.released_templates()})
 
     def test_theSchemasNameThePropertiesThatReplaceAResource(self) -> None:
         self.assertIn("GroupDescription", replacing_properties("AWS::EC2::SecurityGroup"))

@@ -16,7 +16,7 @@ WITH_ETCD = f"{sys.executable} scripts/lab/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
-WRITTEN_AT = 1798416000  # shortly after the newest certificates were made
+WRITTEN_AT = 1798424100  # shortly after the newest certificates were made
 FAKE_TIME = "LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1"
 
 
@@ -195,18 +195,32 @@ class SecondFormatTest(NodeTest):
 
 
 class ThirdReleaseTest(NodeTest):
+    commit = "e5468a21"
+
     def test_aMemberKeepsItsOptionsSettingsAndCertificates(self) -> None:
-        root = self.node("e5468a21")
+        root = self.node(self.commit)
         files = "cat /etc/etcd-aws/setup.options /root/authority.pem /root/client.pem"
         stored = root.run(files)
         root.run(f"etcd-aws setup --again; {WITH_ETCD}; {CERTIFICATES} offer")
-        self.assert_kept(root, "e5468a21", "member")
+        self.assert_kept(root, self.commit, "member")
         self.assertEqual(stored, root.run(files))
 
     def test_aProxyTakesEveryPartOfTheClientSecret(self) -> None:
-        root = self.node("e5468a21", "proxy")
+        root = self.node(self.commit, "proxy")
         root.run(f"rm -r {PKI}; etcd-aws setup --again")
-        self.assert_kept(root, "e5468a21", "proxy")
+        self.assert_kept(root, self.commit, "proxy")
+
+
+class FourthReleaseTest(ThirdReleaseTest):
+    commit = "5e8e247d"
+
+    def test_aKilledSetupIsContinued(self) -> None:
+        root = self.node(self.commit, "proxy")
+        root.add(RELEASED / self.commit / "node/killed")
+        self.assertIn("continuing a run that was killed", root.run("etcd-aws setup --again --set ETCD_AWS_LOG_FORMAT=json"))
+        self.assertRegex(root.read("/etc/etcd-aws/etcd-aws.env"), "ETCD_AWS_LOG_FORMAT=.?json")
+        self.assertEqual((RELEASED / self.commit / f"node/proxy{PKI}/client.pem").read_text(), root.read(f"{PKI}/client.pem"))
+        self.assertEqual("", root.run("find /etc/etcd-aws /opt/etcd-aws -name '*.before-setup' -o -name setup.unfinished"))
 
 
 class LaterFormatTest(NodeTest):

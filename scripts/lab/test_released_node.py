@@ -85,3 +85,6 @@ class ReleasedNodeTest(unittest.TestCase):
 
     def test_whatE5468a21OfferedStillWorks(self) -> None:
         self.check("e5468a21")
+
+    def test_what5e8e247dOfferedStillWorks(self) -> None:
+        self.check("5e8e247d")

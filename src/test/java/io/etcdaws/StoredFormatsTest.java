@@ -1,6 +1,7 @@
 package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.snapshot.Catalog;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -11,6 +12,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +51,7 @@ class StoredFormatsTest {
             fb450a68 | 7 | serving   | 4bae4954f61211d0 |            |            | 7f9e2a935381f2d7 1e8aba2dfc0e331f
             fb450a68 | 8 | forming   | 38aa4a3433e80bc8 |            |            | 4bae4954f61211d0 7f9e2a935381f2d7 1e8aba2dfc0e331f
             e5468a21 | 1 | serving   | 6e9eba22d9bfbb40 |            |            |
+            5e8e247d | 1 | serving   | 6e9eba22d9bfbb40 |            |            |
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -70,7 +74,11 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"fb450a68, 1121dc77de07b2fc, 1e8aba2dfc0e331f", "e5468a21, c8e56121b6836f64, 6e9eba22d9bfbb40"})
+    @CsvSource({
+        "fb450a68, 1121dc77de07b2fc, 1e8aba2dfc0e331f",
+        "e5468a21, c8e56121b6836f64, 6e9eba22d9bfbb40",
+        "5e8e247d, c8e56121b6836f64, 6e9eba22d9bfbb40"
+    })
     void readsTheNoteBesideDataAndWritesTheSameText(String commit, String member, String cluster) throws IOException {
         Path data = RELEASED.resolve(commit + "/stored/data");
         DataDirectory found = new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty())
@@ -112,6 +120,33 @@ class StoredFormatsTest {
         try (InputStream data = snapshots.open(expected)) {
             assertEquals(expected.size() + CHECKSUM_BYTES, data.readAllBytes().length);
         }
+    }
+
+    @Test
+    void readsAPauseWithItsConfirmationAndWritesTheSameText() throws IOException {
+        Map<String, String> tags = tags("paused.txt");
+        Instant from = Instant.parse("2026-12-28T02:12:48Z");
+        Instant until = Instant.parse("2026-12-28T04:12:48Z");
+        Pause pause = Pause.in(tags).orElseThrow();
+
+        assertEquals(new Pause(from, until, "root@i-00000001", "moving the disks", List.of("00000001")), pause);
+        assertTrue(pause.isConfirmedBy(FIRST));
+        assertEquals(tags.get(Pause.TAG), pause.tag());
+    }
+
+    @Test
+    void readsTheEndOfAPauseAndWritesTheSameText() throws IOException {
+        Map<String, String> tags = tags("resumed.txt");
+        Pause pause = Pause.in(tags).orElseThrow();
+
+        assertTrue(pause.isResume());
+        assertEquals(tags.get(Pause.TAG), pause.tag());
+    }
+
+    private static Map<String, String> tags(String file) throws IOException {
+        return Files.readAllLines(RELEASED.resolve("5e8e247d/stored").resolve(file)).stream()
+                .map(line -> line.split("=", 2))
+                .collect(Collectors.toMap(tag -> tag[0], tag -> tag[1]));
     }
 
     private static String note(Path directory) throws IOException {

@@ -2,9 +2,12 @@ package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.platform.datadir.EtcdData;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +22,16 @@ class ConfigFileSearchTest {
     })
     void findsTheFileInAUnit(String unit, @Nullable Path file) {
         assertEquals(Optional.ofNullable(file), ConfigFileSearch.namedIn(unit));
+    }
+
+    @Test
+    void findsTheFileOfAnEtcdThat5e8e247dHasStopped() {
+        Path stored = Path.of("src/test/resources/released/5e8e247d/stored");
+        EtcdData data = new EtcdData(stored.resolve("ignored"), EtcdData.Origin.SETTING, Optional.empty());
+        ConfigFileSearch search = new ConfigFileSearch(data, stored.resolve("peers/etcd-peers"));
+
+        assertEquals(
+                Optional.of(new EtcdConfigFile("/tmp/etcd.yaml", EtcdConfigFile.Source.STOPPED_PROCESS, false)),
+                search.find(data.inspect().directory(), Optional.empty()));
     }
 }

@@ -19,37 +19,46 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Opens the backup that e5468a21 wrote, the first release with recorded changes. */
+/** Opens the backups of the releases that record changes. */
+@ParameterizedClass
+@CsvSource({"e5468a21, 2026-12-27T153000Z, 15:51:40.476Z", "5e8e247d, 2026-12-28T020000Z, 02:12:37.241Z"})
 class ReleasedBackupTest {
-    private static final Path STORED =
-            Path.of("src/test/resources/released/e5468a21/stored").toAbsolutePath();
-    private static final SnapshotId SNAPSHOT =
-            SnapshotId.parse("6e9eba22d9bfbb40/2026-12-27T153000Z").orElseThrow();
+    private final Path stored;
+    private final SnapshotId id;
+    private final String deletedAt;
+
+    ReleasedBackupTest(String commit, String snapshot, String deletedAt) {
+        this.stored = Path.of("src/test/resources/released", commit, "stored").toAbsolutePath();
+        this.id = SnapshotId.parse("6e9eba22d9bfbb40/" + snapshot).orElseThrow();
+        this.deletedAt = deletedAt;
+    }
 
     @Test
     void listsEachRecordedChangeWithItsValue() {
         CommandLines lines = new CommandLines();
         lines.environment.put("ETCD_AWS_METADATA_ENDPOINT", "http://127.0.0.1:1");
 
-        ExitCode code = lines.run("history --prefix shop/ --values --since 2020-01-01T00:00:00Z --from file://" + STORED
+        ExitCode code = lines.run("history --prefix shop/ --values --since 2020-01-01T00:00:00Z --from file://" + stored
                 + "/snapshots/etcd-1");
 
         assertEquals(ExitCode.DONE, code, lines::errors);
         String expected = "(?s).*revision 2  created shop/apples[^\n]*12.*revision 3  created shop/till[^\n]*open"
-                + ".*revision 4  changed shop/apples[^\n]*11.*15:51:40.476Z  revision 5  deleted shop/apples.*";
+                + ".*revision 4  changed shop/apples[^\n]*11.*" + deletedAt + "  revision 5  deleted shop/apples.*";
         assertTrue(lines.results().matches(expected), lines::results);
     }
 
     @Test
     void readsTheSnapshotWithItsMemberAndItsDrill() throws IOException {
         Snapshots snapshots = in("snapshots");
-        Snapshot snapshot = snapshots.find(SNAPSHOT).orElseThrow();
+        Snapshot snapshot = snapshots.find(id).orElseThrow();
 
         assertEquals(
                 Optional.of(MemberId.parseHex("c8e56121b6836f64")),
                 snapshot.provenance().member());
-        assertEquals(Optional.of(SNAPSHOT), snapshots.lastDrilled());
+        assertEquals(Optional.of(id), snapshots.lastDrilled());
         try (InputStream data = snapshots.open(snapshot)) {
             assertEquals(snapshot.size() + 32, data.readAllBytes().length, "the database and its checksum");
         }
@@ -57,17 +66,17 @@ class ReleasedBackupTest {
 
     @Test
     void readsTheMarksAndTheGap() throws IOException {
-        ChangeFiles changes = in("marked").changesOf(SNAPSHOT.cluster());
+        ChangeFiles changes = in("marked").changesOf(id.cluster());
         Instant at = Instant.parse("2026-12-27T15:52:00Z");
 
-        assertEquals(List.of(SNAPSHOT), in("snapshots").unmarked().toList());
-        assertEquals(List.of(SNAPSHOT), in("marked").list());
+        assertEquals(List.of(id), in("snapshots").unmarked().toList());
+        assertEquals(List.of(id), in("marked").list());
         assertEquals(List.of(), in("marked").unmarked().toList());
         assertEquals(List.of(new ChangeFile(4, 5, at, 0, false)), changes.suspectBetween(1, 9));
         assertEquals("etcd has compacted them", changes.reasonOf(new ChangeFile(6, 9, at, 0, true)));
     }
 
-    private static Snapshots in(String directory) {
-        return Snapshots.of(new DirectoryStore(STORED.resolve(directory)), "etcd-1");
+    private Snapshots in(String directory) {
+        return Snapshots.of(new DirectoryStore(stored.resolve(directory)), "etcd-1");
     }
 }

@@ -33,6 +33,11 @@ class UpgradeIT extends WholeProgramTest {
         upgrade("e5468a21", groupOf(3));
     }
 
+    @Test
+    void aClusterOf5e8e247dIsUpgraded() {
+        upgrade("5e8e247d", groupOf(3));
+    }
+
     private void upgrade(String commit, LabGroup group) {
         group.nodes().forEach(node -> node.withRelease(commit));
         LiveGroup live = live(group).formed();

@@ -3,11 +3,13 @@ package io.etcdaws.membership.round;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
+import io.etcdaws.membership.peersfile.LastStart;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.peersfile.WitnessFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
@@ -28,6 +30,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recognizes the peers files that released commits wrote, and writes the same bytes for the same cluster. */
 class ReleasedPeersFilesTest {
@@ -46,15 +49,41 @@ class ReleasedPeersFilesTest {
         assertOpens("e5468a21/stored/peers/extended." + format, "127.101.1.", UNIQUE, settings);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void opensTheExtendedFilesThatNameTheDataDirectory(PeersFileFormat format) {
+        PeersFileSettings settings = Defaults.PEERS_FILE
+                .with("format", format)
+                .with("extended", true)
+                .with("dataDirectory", Optional.of(Path.of("/tmp/junit-16097286496005030762/i-00000001/data")))
+                .build();
+
+        assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, settings);
+    }
+
     @Test
     void opensThePlainFiles() {
         assertOpens("eee2aa00/stored/peers/plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
+        assertOpens("5e8e247d/stored/peers/plain.systemd", "127.101.1.", "", Defaults.PEERS_FILE.build());
     }
 
     @Test
-    void opensTheFilesBesideIt() {
-        Path peersFile = Path.of("src/test/resources/released/e5468a21/stored/peers/etcd-peers");
+    void opensTheLastStartAndItsTrial() {
+        Path peers = Path.of("src/test/resources/released/5e8e247d/stored/peers");
+        Trial failed = new Trial(Trial.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
+        LastStart last = LastStart.read(peers.resolve("etcd-peers")).orElseThrow();
+
+        assertEquals("c8e56121b6836f64 10 1139677215", last.member() + " " + last.logged() + " " + last.stamp());
+        assertEquals(
+                Optional.of(new LastStart("c8e56121b6836f64", 12, 34, Optional.of(failed))),
+                LastStart.read(peers.resolve("after-trial")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"e5468a21", "5e8e247d"})
+    void opensTheFilesBesideIt(String commit) {
+        Path peersFile = Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers");
         MemberId member = MemberId.parseHex("c8e56121b6836f64");
         var identity = new DataDirectory.Identity(member, ClusterId.parseHex("6e9eba22d9bfbb40"));
 
