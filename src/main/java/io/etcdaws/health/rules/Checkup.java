@@ -55,7 +55,7 @@ public final class Checkup {
      * What the store has.
      *
      * @param lastDrill when a snapshot was last restored in a drill
-     * @param earlier snapshots with data that the cluster lacks
+     * @param orphaned snapshots with data that the cluster lacks
      * @param recording empty if no changes are recorded
      * @param problem why all this is unknown
      */
