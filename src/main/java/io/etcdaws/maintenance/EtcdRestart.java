@@ -5,8 +5,13 @@ import io.etcdaws.maintenance.rules.RestartStep;
 import io.etcdaws.maintenance.rules.RestartStep.Phase;
 import io.etcdaws.maintenance.rules.RollingRestart;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.change.StartTimes;
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Session;
@@ -17,8 +22,10 @@ import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Takes the steps of a {@link RollingRestart}. */
@@ -38,17 +45,30 @@ final class EtcdRestart implements AutoCloseable {
     /** Returns the steps that changed something. */
     List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException {
         Observation seen = first;
-        RestartStep step = RollingRestart.next(Phase.UNLOCKED, seen);
+        RestartStep step = RollingRestart.next(Phase.UNLOCKED, seen, Map.of());
         while (!(step instanceof RestartStep.Done)) {
             Phase phase = take(step, seen);
             try {
                 seen = ClusterAccess.of(session).observe();
-                step = RollingRestart.next(phase, seen);
+                step = RollingRestart.next(phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
             } catch (CommandFailed e) {
                 step = RollingRestart.withoutObservation(phase).orElseThrow(() -> e);
             }
         }
         return taken;
+    }
+
+    /** Only the leader's node needs them. */
+    static Map<MemberId, Instant> startTimes(Session session, Observation seen) throws CredentialsException {
+        Optional<ClusterView> view = SeenCluster.withQuorum(seen);
+        if (view.isEmpty() || !(seen.ownEtcd() instanceof PeerState.Serving own && own.leads())) {
+            return Map.of();
+        }
+        ClusterAccess cluster = ClusterAccess.of(session);
+        return EtcdException.await(StartTimes.ask(
+                cluster.client(),
+                view.get(),
+                List.of(cluster.endpoint(seen.self().address()))));
     }
 
     private Phase take(RestartStep step, Observation seen) throws CommandFailed, CredentialsException, IOException {

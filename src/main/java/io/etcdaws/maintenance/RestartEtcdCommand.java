@@ -41,14 +41,14 @@ public final class RestartEtcdCommand implements Change<MaintenancePlan> {
     }
 
     @Override
-    public MaintenancePlan plan(Session session) throws CommandFailed {
+    public MaintenancePlan plan(Session session) throws CommandFailed, CredentialsException {
         Observation seen = ClusterAccess.of(session).observe();
         if (session.invocation().has(UNLESS_PAUSED) && seen.pause().isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     "etcd is not restarted, because " + seen.pause().get().describe() + ". To fix: " + Pause.TO_END);
         }
-        return new MaintenancePlan(RollingRestart.next(seen), seen);
+        return new MaintenancePlan(RollingRestart.next(seen, EtcdRestart.startTimes(session, seen)), seen);
     }
 
     @Override

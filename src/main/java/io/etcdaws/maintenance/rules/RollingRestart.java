@@ -4,10 +4,14 @@ import io.etcdaws.maintenance.rules.MaintenanceStep.RestartEtcd;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.maintenance.rules.RestartStep.Phase;
+import io.etcdaws.membership.rules.NextLeader;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** Decides when etcd on this node is restarted: one node after another, so that the cluster keeps its quorum. */
@@ -15,11 +19,11 @@ public final class RollingRestart {
     private RollingRestart() {}
 
     /** The order of a restart. What was decided without the lock is decided again under it, and the leadership moves only once. */
-    public static RestartStep next(Phase phase, Observation seen) {
+    public static RestartStep next(Phase phase, Observation seen, Map<MemberId, Instant> started) {
         if (phase == Phase.RESTARTED) {
             return isOver(seen) ? new RestartStep.Done() : untilHealthy();
         }
-        MaintenanceStep step = next(seen);
+        MaintenanceStep step = next(seen, started);
         if (phase == Phase.UNLOCKED) {
             return step instanceof Wait wait
                     ? new RestartStep.Delay(wait.explanation(), phase)
@@ -54,8 +58,8 @@ public final class RollingRestart {
         return seen.identity().flatMap(identity -> view.find(identity.member()));
     }
 
-    /** The next step of this node. */
-    public static MaintenanceStep next(Observation seen) {
+    /** The next step of this node. The map says when the etcd of other members started. */
+    public static MaintenanceStep next(Observation seen, Map<MemberId, Instant> started) {
         Optional<ClusterView> cluster = SeenCluster.withQuorum(seen);
         if (cluster.isEmpty()) {
             return new Wait("there is no cluster with quorum");
@@ -69,8 +73,8 @@ public final class RollingRestart {
         if (needed.isPresent()) {
             return new Wait(needed.get());
         }
-        Optional<Member> heir =
-                view.voters().stream().filter(voter -> !voter.equals(own.get())).findFirst();
+        Optional<Member> heir = NextLeader.choose(view, started)
+                .or(() -> view.votersExcept(own.get()).stream().findFirst());
         return view.leads(own.get()) && heir.isPresent()
                 ? new TransferLeadership(own.get(), heir.get())
                 : new RestartEtcd(own.get());

@@ -7,6 +7,7 @@ import io.etcdaws.membership.change.ChangeOutcome.Locked;
 import io.etcdaws.membership.change.ChangeOutcome.Overtaken;
 import io.etcdaws.membership.change.ChangeOutcome.Refused;
 import io.etcdaws.membership.change.ChangeOutcome.Uncertain;
+import io.etcdaws.membership.rules.NextLeader;
 import io.etcdaws.membership.rules.QuorumCheck;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
@@ -226,7 +227,11 @@ final class LockedChange extends ChangeAttempt {
             return completedFuture(null);
         }
         // If it fails, the removal only costs an election.
-        return client.transferLeadership(route.removed().get(), route.senderId().get())
+        return StartTimes.ask(client, basis, via)
+                .thenApply(started -> NextLeader.choose(basis, started)
+                        .map(Member::id)
+                        .orElse(route.senderId().get()))
+                .thenCompose(next -> client.transferLeadership(route.removed().get(), next))
                 .handle((moved, failure) -> null);
     }
 

@@ -7,8 +7,10 @@ import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -82,6 +84,11 @@ public interface EtcdClient {
 
     /** How many bytes a member has received from another one since its start. */
     CompletionStage<Long> received(Endpoint by, MemberId from);
+
+    /** When a member's etcd started, if it tells. This fails after the probe timeout. */
+    default CompletionStage<Optional<Instant>> startedAt(Endpoint member) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
 
     /** How long the lock lasts, from the request on. */
     default Duration lockLasts() {

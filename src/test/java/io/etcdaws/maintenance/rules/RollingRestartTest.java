@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +19,7 @@ class RollingRestartTest {
     }
 
     private static String next(Scene scene) {
-        return RollingRestart.next(scene.observation()).toString();
+        return RollingRestart.next(scene.observation(), Map.of()).toString();
     }
 
     @Test
@@ -64,7 +67,7 @@ class RollingRestartTest {
             RESTARTED              | a serving, b leader      | Done
             """)
     void etcdIsOnlyEndedUnderTheLockWhichStaysUntilItIsBack(RestartStep.Phase phase, String peers, String expected) {
-        RestartStep step = RollingRestart.next(phase, healthy().peers(peers).observation());
+        RestartStep step = RollingRestart.next(phase, healthy().peers(peers).observation(), Map.of());
 
         String then = step instanceof RestartStep.Take take
                 ? " " + take.then()
@@ -83,5 +86,15 @@ class RollingRestartTest {
     void aClusterOfOneIsRestartedAtOnce() {
         assertEquals(
                 "restart the etcd of i-0000000a", next(Scene.of("a").settled().nodes("a leader")));
+    }
+
+    @Test
+    void theLeadershipGoesToTheMemberThatHasRestartedLast() {
+        Map<MemberId, Instant> started =
+                Map.of(new MemberId(2), Scene.NOW.minusSeconds(60), new MemberId(3), Scene.NOW);
+
+        assertEquals(
+                "transfer the leadership from i-0000000a to i-0000000c",
+                RollingRestart.next(healthy().observation(), started).toString());
     }
 }

@@ -239,6 +239,12 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
+    public CompletionStage<Optional<Instant>> startedAt(Endpoint member) {
+        return ask(settings.probeTimeout(), it -> it.get(settings.httpUrlOf(member), "/metrics", MemberMetrics::of))
+                .thenApply(MemberMetrics::startedAt);
+    }
+
+    @Override
     public ChangeSource changesOf(Endpoint member) {
         return new HttpChangeSource(this, member);
     }

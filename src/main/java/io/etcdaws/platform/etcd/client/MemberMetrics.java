@@ -20,16 +20,20 @@ import java.util.stream.Collectors;
  * @param at the member's clock, in seconds
  */
 public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
+    private static final String STARTED = "process_start_time_seconds";
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
 
     private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
 
     static MemberMetrics of(HttpReply reply) {
         Map<String, Double> values = new HashMap<>();
-        reply.body().lines().filter(line -> line.startsWith("etcd_")).forEach(line -> {
-            int end = line.lastIndexOf(' ');
-            values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
-        });
+        reply.body()
+                .lines()
+                .filter(line -> line.startsWith("etcd_") || line.startsWith(STARTED))
+                .forEach(line -> {
+                    int end = line.lastIndexOf(' ');
+                    values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
+                });
         return new MemberMetrics(
                 values, reply.date().map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date))));
     }
@@ -52,6 +56,10 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     public long revision() {
         return values.getOrDefault("etcd_debugging_mvcc_current_revision", 0.0).longValue();
+    }
+
+    Optional<Instant> startedAt() {
+        return Optional.ofNullable(values.get(STARTED)).map(seconds -> Instant.ofEpochMilli((long) (seconds * 1000)));
     }
 
     public boolean hasLeader() {
