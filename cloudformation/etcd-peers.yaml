@@ -926,7 +926,8 @@ Resources:
       HealthCheckProtocol: !If [IsFormat1, TCP, HTTP]
       HealthCheckPort: !If [IsFormat1, !Ref 'AWS::NoValue', '2381']
       HealthCheckPath: !If [IsFormat1, !Ref 'AWS::NoValue', /readyz]
-      HealthCheckIntervalSeconds: 10
+      HealthCheckIntervalSeconds: !If [IsFormat1, 10, 5]
+      HealthCheckTimeoutSeconds: !If [IsFormat1, !Ref 'AWS::NoValue', 3]
       HealthyThresholdCount: 2
       UnhealthyThresholdCount: 2
       TargetGroupAttributes:

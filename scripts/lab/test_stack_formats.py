@@ -66,12 +66,15 @@ class TemplatesTest(unittest.TestCase):
                         self.assertEqual([], new.refusals())
                         self.assertEqual(behaviour(render(name, RELEASES[FORMAT_1], **old)), behaviour(new))
 
-    def test_format2KeepsItsTlsItsNetworkAndItsHealthCheck(self) -> None:
+    def test_format2KeepsItsTlsAndItsNetworkAndItsHealthCheckOnlyGetsFaster(self) -> None:
         secret = {"TlsClientSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:Client-1"}
         for name in ("etcd-peers", "etcd-proxy"):
             for old in ({}, {"Tls": "no"}, {"LoadBalancer": "yes", "TlsKmsKeyArn": KEY, **secret}):
+                expected = behaviour(render(name, RELEASES[FORMAT_2], **old))
+                for check in expected["health"]:
+                    check.update(HealthCheckIntervalSeconds=5, HealthCheckTimeoutSeconds=3)
                 for named in ("", "2"):
-                    self.assertEqual(behaviour(render(name, RELEASES[FORMAT_2], **old)), behaviour(render(name, StackFormat=named, **old)), old)
+                    self.assertEqual(expected, behaviour(render(name, StackFormat=named, **old)), old)
 
     def test_theQuickstartOfFormat1StaysWithoutTlsAndOnDebian(self) -> None:
         old = render("quickstart", RELEASES[FORMAT_1], OperatingSystem="debian-12")
