@@ -1,8 +1,8 @@
 AWSTemplateFormatVersion: '2010-09-09'
 Description: >-
   Proxies: instances that use an etcd cluster without being members. etcd-aws keeps a file with the cluster's endpoints
-  up to date. An optional etcd gateway listens on the loopback interface. Proxies cannot change AWS resources or etcd's
-  membership.
+  up to date. HAProxy forwards 127.0.0.1:2379 to the members that can serve clients. Proxies cannot change AWS resources
+  or etcd's membership.
 
 Metadata:
   AWS::CloudFormation::Interface:
@@ -97,8 +97,8 @@ Parameters:
     Default: ''
     AllowedPattern: '(s3://[a-z0-9-]+/[A-Za-z0-9/_.-]+)?'
     Description: >-
-      The S3 URL of an etcd release archive, in a bucket of this region. If set, each instance runs an etcd gateway that
-      forwards 127.0.0.1:2379 to the members. `scripts/deploy stack` uploads the archive.
+      The S3 URL of an etcd release archive, in a bucket of this region. If set, each instance gets etcdctl.
+      `scripts/deploy stack` uploads the archive.
     ConstraintDescription: must be empty, or s3://bucket/key without dots in the bucket name.
   EtcdSha256:
     Type: String

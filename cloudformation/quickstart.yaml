@@ -74,7 +74,7 @@ Parameters:
     Default: 'yes'
     AllowedValues: ['no', 'yes']
     Description: >-
-      Whether to create a client instance. It has etcdctl, and a gateway that forwards 127.0.0.1:2379 to the members.
+      Whether to create a client instance. It has etcdctl, and a proxy that forwards 127.0.0.1:2379 to the members.
   Architecture:
     Type: String
     Default: amd64

@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import json
+import os
 import re
 import sys
 import time
@@ -88,6 +89,17 @@ class Cluster:
         answer = self.etcdctl(machine, "member", "list")
         return {member.get("name", ""): f"{member['ID']:x}" for member in answer["members"]}
 
+    def status(self, machine: Machine) -> Any:
+        return self.etcdctl(machine, "endpoint", "status")[0]["Status"]
+
+    def leader(self) -> Machine:
+        def leads(node: Machine) -> bool:
+            status = self.status(node)
+            return bool(status.get("leader") == status["header"]["member_id"])
+
+        found: Machine = wait_until(lambda: next(filter(leads, self.nodes), None), "a member leads")
+        return found
+
     def is_healthy(self, machine: Machine) -> bool:
         return "is healthy" in machine.try_run(*self.etcdctl_command("--command-timeout=2s", "endpoint", "health"))
 
@@ -108,6 +120,8 @@ class Cluster:
 class SecureCluster(Cluster):
     """A healthy cluster with TLS, whose certificates come from Secrets Manager. With the role member, its group has lifecycle hooks."""
 
+    settings: tuple[str, ...] = ("ETCD_AWS_RECONCILE_INTERVAL=2s", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s")
+
     def __init__(self, role: str, etcd: str = ETCD_OF_NEW_STACKS, size: int = 3) -> None:
         self.role, self.etcd = role, etcd
         super().__init__(size)
@@ -126,19 +140,19 @@ class SecureCluster(Cluster):
             wait_until(self.tag, "the group is tagged")
         print(f"formed in {time.monotonic() - self.started:.0f} s, ", end="", file=sys.stderr)
 
-    def install(self, *machines: Machine, role: str = "") -> None:
+    def install(self, *machines: Machine, role: str = "", more: tuple[str, ...] = ()) -> None:
         """Runs etcd-aws setup on all of them at the same time."""
         release = etcd_release(self.etcd)
         options = ["--role", role or self.role, "--group", GROUP, "--cluster-token", "test", "--tls-client", "secretsmanager:etcd/client"]
         if role != "proxy":
             options += ["--tls-authority", "secretsmanager:etcd/authority"]
-        for setting in (f"AWS_ENDPOINT_URL={AWS_URL}", "ETCD_AWS_RECONCILE_INTERVAL=2s", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s"):
+        for setting in (f"AWS_ENDPOINT_URL={AWS_URL}", *self.settings):
             options += ["--set", setting]
         for machine in machines:
             machine.environment["AWS_ENDPOINT_URL"] = AWS_URL
             if self.etcd != ETCD_OF_NEW_STACKS:
                 machine.put(release.archive, ETCD_ARCHIVE)
-        for process in [machine.start("etcd-aws", "setup", *options, *release.setup_options()) for machine in machines]:
+        for process in [machine.start("etcd-aws", "setup", *options, *more, *release.setup_options()) for machine in machines]:
             said = process.communicate(timeout=PATIENCE_SECONDS)[0]
             assert process.returncode == 0, said
 
@@ -148,10 +162,13 @@ class SecureCluster(Cluster):
         self.nodes += fresh
         return fresh
 
-    def add_proxy(self) -> Machine:
-        (proxy,) = self.boot(self.cloud.aws.launch(f"outsider {SUBNET}.250"))
-        self.install(proxy, role="proxy")
-        self.await_etcd(proxy)  # through its gateway
+    def add_proxy(self, *options: str, host: int = 250) -> Machine:
+        (proxy,) = self.boot(self.cloud.aws.launch(f"outsider {SUBNET}.{host}"))
+        run("cp", "-r", os.environ["DEPLOY_HAPROXY"], proxy.root / "srv/haproxy")
+        proxy.run("rm", "-rf", "/etc/apt/sources.list.d")
+        proxy.write("deb [trusted=yes] file:/srv/haproxy ./\n", "/etc/apt/sources.list")
+        self.install(proxy, role="proxy", more=options)
+        self.await_etcd(proxy)  # through its forwarder
         return proxy
 
     def etcdctl_command(self, *arguments: str) -> list[str]:

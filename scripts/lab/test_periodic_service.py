@@ -48,10 +48,10 @@ class HealthyClusterTest(SharedClusterTest):
             wait_until(partial(is_well, node), f"all is well on {node.instance}")
         run(os.environ["PROMTOOL"], "check", "metrics", text=self.node.run("curl", "-fsS", "http://127.0.0.1:2378/metrics"))
 
-    def test_aProxyGetsTheEndpointsOfTheMembersAndAGateway(self) -> None:
+    def test_aProxyGetsTheEndpointsOfTheMembers(self) -> None:
         proxy = self.cluster.add_proxy()
         self.addCleanup(proxy.destroy)
-        endpoints = proxy.run("cat", "/var/lib/etcd-aws/endpoints")
+        endpoints = wait_until(lambda: proxy.try_run("grep", "-s", "", "/var/lib/etcd-aws/endpoints"), "the proxy has the endpoints")
         for node in self.cluster.nodes:
             self.assertIn(f"{node.address}:2379", endpoints)
         self.assertNotIn(proxy.address, endpoints)
@@ -94,7 +94,9 @@ class HealthyClusterTest(SharedClusterTest):
 
     def test_allUnitsAreValid(self) -> None:
         units = self.node.run("sh", "-c", "ls /usr/lib/systemd/system/etcd-* /etc/systemd/system/etcd.service").split()
-        self.assertEqual(13, len(units))
+        self.assertEqual(14, len(units))
+        self.node.run("ln", "-s", "/bin/true", "/usr/sbin/haproxy")  # only proxies have it
+        self.addCleanup(self.node.run, "rm", "/usr/sbin/haproxy")
         for name in units:
             self.assertEqual("", self.node.run("systemd-analyze", "verify", name), name)
 

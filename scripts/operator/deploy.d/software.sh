@@ -26,7 +26,7 @@ get_etcd() {
     url=$(value EtcdUrl) sum=$(value EtcdSha256)
     if [[ -n ${given[EtcdUrl]+set} ]]; then sum=${given[EtcdSha256]:-}; fi # a new release has a new checksum
     if [[ -z $url ]]; then
-        is_required EtcdUrl || return 0 # a machine without a gateway
+        is_required EtcdUrl || return 0 # a proxy without etcdctl
         url=https://github.com/etcd-io/etcd/releases/download/v$ETCD_VERSION/etcd-v$ETCD_VERSION-linux-$(value Architecture).tar.gz
         if [[ -n $sum ]]; then source="$url, the default without EtcdUrl,"; fi
     fi

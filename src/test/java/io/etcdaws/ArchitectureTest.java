@@ -52,10 +52,11 @@ class ArchitectureTest {
             entry("membership", List.of()),
             entry("maintenance", List.of("membership")),
             entry("backup", List.of("membership")),
-            entry("health", List.of("membership", "maintenance.rules", "backup")),
-            entry("node", List.of("membership.rules", "backup.store")),
+            entry("proxy", List.of()),
+            entry("health", List.of("proxy", "membership", "maintenance.rules", "backup")),
+            entry("node", List.of("proxy.rules", "membership.rules", "backup.store")),
             entry("sandbox", List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page")),
-            entry("startup", List.of("membership", "maintenance", "backup", "health", "node", "sandbox")),
+            entry("startup", List.of("proxy", "membership", "maintenance", "backup", "health", "node", "sandbox")),
             entry("cli", List.of("startup")));
 
     private static final int MOST_FILES_IN_A_FOLDER = 35;

@@ -12,6 +12,10 @@ import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.proxy.Haproxy;
+import io.etcdaws.proxy.rules.Destination;
+import io.etcdaws.proxy.rules.Routing;
+import java.util.List;
 import java.util.Optional;
 
 /** Shows the cluster on one screen. */
@@ -43,11 +47,25 @@ public final class StatusCommand implements Query {
     public Report run(Session session) throws CommandFailed, CredentialsException {
         Optional<String> group = session.invocation().value(GROUP);
         Settings settings = session.settingsFor(group);
-        Observation seen = observe(ClusterAccess.of(session), group.isPresent());
+        Optional<Haproxy> haproxy =
+                settings.haproxyDirectory().filter(any -> group.isEmpty()).map(Haproxy::new);
+        Observation seen;
+        try {
+            seen = observe(ClusterAccess.of(session), group.isPresent());
+        } catch (CommandFailed e) {
+            // Clients do not depend on AWS.
+            Routing routing = haproxy.orElseThrow(() -> e).routing(List.of());
+            return StatusReport.ofProxyAlone(routing).failing(e.exitCode(), String.valueOf(e.getMessage()));
+        }
         Optional<PeriodicStatus> periodic = group.isPresent() ? Optional.empty() : PeriodicStatus.fetch(settings);
         HealthCollector.Health health =
                 HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, periodic);
-        return new StatusReport(health.seen(), health.policy(), health.facts()).report();
+        return new StatusReport(
+                        health.seen(),
+                        health.policy(),
+                        health.facts(),
+                        haproxy.map(it -> it.routing(Destination.in(seen))))
+                .report();
     }
 
     private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailed {

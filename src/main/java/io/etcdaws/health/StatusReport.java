@@ -17,11 +17,13 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
+import io.etcdaws.proxy.rules.Routing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code status} prints. What is unknown is a dash in the table, and is missing in JSON. */
-record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
+record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Optional<Routing> routing) {
     private static final List<String> COLUMNS =
             List.of("NAME", "ZONE", "LIFECYCLE", "ROLE", "HEALTH", "VERSION", "DATABASE", "QUOTA", "LAG");
 
@@ -90,10 +92,13 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
             List<Row> nodes,
             ShownBackup backup,
             @Nullable ShownPause pause,
+            @Nullable Routing proxy,
             List<Problem> problems) {}
 
     Report report() {
-        List<Check> checks = Checkup.of(seen, policy, facts);
+        List<Check> checks = new ArrayList<>(Checkup.of(seen, policy, facts));
+        routing.ifPresent(it ->
+                it.faults().forEach(fault -> checks.add(new Check("proxy", fault.text(), Optional.of(fault.fix())))));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
@@ -106,8 +111,16 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
                 seen.pause()
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
+                routing.orElse(null),
                 Problem.in(checks));
         return Report.of(lines(result), result).withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
+    }
+
+    /** For a proxy that cannot see the group. */
+    static Report ofProxyAlone(Routing routing) {
+        List<String> lines = new ArrayList<>(lines(routing));
+        routing.faults().forEach(it -> lines.addAll(List.of("- " + it.text(), "  To fix: " + it.fix())));
+        return Report.of(lines, Map.of("proxy", routing));
     }
 
     private Row row(Card card) {
@@ -172,6 +185,10 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
                         Stream.of(COLUMNS), result.nodes().stream().map(Row::cells))
                 .toList();
         table.forEach(row -> lines.add(aligned(row, table)));
+        if (result.proxy() != null) {
+            lines.add("");
+            lines.addAll(lines(result.proxy()));
+        }
         lines.addAll(List.of("", "Backup: " + result.backup().text()));
         if (!result.problems().isEmpty()) {
             lines.addAll(List.of("", "Needs attention:"));
@@ -180,6 +197,27 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
         // Others choose the names of members and the reason of a pause.
         return lines.stream()
                 .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"))
+                .toList();
+    }
+
+    private static List<String> lines(Routing routing) {
+        String title = "Clients of " + routing.address() + ":";
+        if (routing.members().isEmpty()) {
+            return List.of(title + " unknown");
+        }
+        List<List<String>> table = new ArrayList<>();
+        table.add(List.of("MEMBER", "ADDRESS", "CONNECTIONS", "NEW CLIENTS"));
+        for (Routing.Route route : routing.members()) {
+            String reason = route.reason() == null
+                    ? ""
+                    : (route.getsNewClients() ? ", although " : ", because ") + route.reason();
+            table.add(List.of(
+                    Objects.toString(route.name(), "-"),
+                    route.address(),
+                    String.valueOf(route.connections()),
+                    (route.getsNewClients() ? "yes" : "no") + reason));
+        }
+        return Stream.concat(Stream.of(title), table.stream().map(row -> aligned(row, table)))
                 .toList();
     }
 

@@ -67,6 +67,7 @@ final class Installer {
                 (options.starts() ? "enable and start " : "enable ")
                         + String.join(" ", plan.units().enabled()),
                 this::enableUnits));
+        changes.add(new ProxySetup(host, options).replacing(plan.proxy()));
         upgrade.restarting().ifPresent(changes::add);
         changes.add(new NodeChange(List.of(), this::finish));
         options.signal()

@@ -19,6 +19,10 @@ import java.util.function.Function;
 
 /** Compares the settings of this node, including those that were edited by hand, with those of a run. */
 record PresentSettings(Host host) {
+    Map<String, String> ofEtcdAws() throws IOException {
+        return variables(host.machine().read(Layout.SETTINGS).orElse(""));
+    }
+
     /** Empty for a file that is new, or has no settings. */
     List<String> changesIn(String file, String content) throws IOException {
         boolean isOptions = file.equals(StoredOptions.FILE);

@@ -24,6 +24,7 @@ public record SetupPlan(
         SetupOptions options,
         Tls tls,
         boolean installsAgent,
+        ProxySetup.Plan proxy,
         List<ClockFile> clock,
         Optional<DataVolume.Mount> mount,
         Optional<EtcdRelease> etcd,
@@ -47,6 +48,7 @@ public record SetupPlan(
     /** Without the content of files, which may have a password. */
     private record Shown(
             boolean installAgent,
+            boolean installHaproxy,
             DataVolume.@Nullable Mount mount,
             @Nullable String installEtcd,
             Tls tls,
@@ -71,6 +73,9 @@ public record SetupPlan(
         if (installsAgent) {
             steps.add("install the Session Manager agent");
         }
+        if (proxy.installs()) {
+            steps.add("install the HAProxy of this distribution");
+        }
         new Installer(host, this).changes().forEach(change -> steps.addAll(change.lines()));
         if (restart == Restart.NONE) {
             steps.add("not restart etcd");
@@ -79,6 +84,7 @@ public record SetupPlan(
                 steps.stream().map(step -> "would " + step).toList(),
                 new Shown(
                         installsAgent,
+                        proxy.installs(),
                         mount.orElse(null),
                         newRelease().map(EtcdRelease::source).orElse(null),
                         tls,
@@ -88,7 +94,8 @@ public record SetupPlan(
                                 .toList(),
                         setAside,
                         units.enabled(),
-                        units.disabled(),
+                        Stream.concat(units.disabled().stream(), proxy.replaced().stream())
+                                .toList(),
                         options.starts(),
                         restart,
                         options.signal().orElse(null)));

@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.rules.setup.Forwarder;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Mistakes;
 import io.etcdaws.node.rules.setup.Restart;
@@ -51,7 +52,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
             tls = Tls.CLIENT;
         }
         refuse(Mistakes.with(tls, options));
-        new PresentSettings(host).requireSurvivable(SettingsFiles.of(options, tls));
+        new PresentSettings(host).requireSurvivable(SettingsFiles.of(options, tls, Forwarder.NONE));
         return tls;
     }
 
@@ -61,18 +62,17 @@ public record SetupPlanner(Host host, SetupOptions options) {
         }
     }
 
-    public SetupPlan plan() throws IOException, CommandFailed, Misuse {
+    public SetupPlan plan(boolean dryRun) throws IOException, CommandFailed, Misuse {
         if (Mistakes.first(options).isEmpty() && !Files.isDirectory(host.path(PACKAGED_UNITS))) {
             throw Host.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
         }
         Tls tls = check();
         Optional<EtcdRelease> etcd = EtcdRelease.fetch(host, options);
+        boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD));
+        ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         Units units = Units.of(
-                options,
-                tls,
-                etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD)),
-                host.systemd().isEnabled(Units.ONCE));
-        List<File> files = files(tls, units);
+                options, tls, proxy.forwarder(), hasEtcd, host.systemd().isEnabled(Units.ONCE));
+        List<File> files = files(tls, proxy.forwarder(), units);
         requireOnlyRootWrites(files, units);
         Restart restart = Restart.NONE;
         if (options.restartLimit().isPresent() && !options.isProxy()) {
@@ -88,6 +88,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
                 options,
                 tls,
                 new SessionManagerAgent(host).isDue(options),
+                proxy,
                 options.wantsEc2Clock() ? clock() : List.of(),
                 mount,
                 etcd,
@@ -108,9 +109,10 @@ public record SetupPlanner(Host host, SetupOptions options) {
         }
     }
 
-    private List<File> files(Tls tls, Units units) throws IOException {
+    private List<File> files(Tls tls, Forwarder forwarder, Units units) throws IOException {
         List<File> files = new ArrayList<>();
-        for (Map.Entry<String, String> settings : SettingsFiles.of(options, tls).entrySet()) {
+        for (Map.Entry<String, String> settings :
+                SettingsFiles.of(options, tls, forwarder).entrySet()) {
             files.add(file(settings.getKey(), settings.getValue(), Access.PUBLIC));
         }
         Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")

@@ -71,6 +71,18 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         });
     }
 
+    /** Comes before the plan, which depends on the outcome. */
+    public void installHaproxy() throws CommandFailed, Misuse {
+        attempt(() -> {
+            ProxySetup proxy = new ProxySetup(host, options);
+            if (proxy.isInstallationDue()) {
+                new SetupPlanner(host, options).check();
+                proxy.install(lasting);
+            }
+            return proxy;
+        });
+    }
+
     /** Makes the changes in turn, and goes back if one fails or is interrupted. Returns the changed files. */
     public List<String> apply(SetupPlan plan) throws IOException, CommandFailed {
         Installer installer = new Installer(host, plan);

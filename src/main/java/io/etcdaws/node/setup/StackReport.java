@@ -5,6 +5,7 @@ import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.config.ConfigurationException;
@@ -63,9 +64,11 @@ record StackReport(Host host, SetupOptions options) {
             case ONCE -> host.systemd().isEtcdActive();
             case PROXY ->
                 !new SharedFile(host.path(Layout.STATE + "/endpoints"))
-                        .read()
-                        .orElse("")
-                        .isEmpty();
+                                .read()
+                                .orElse("")
+                                .isEmpty()
+                        && (!host.systemd().isEnabled(Units.HAPROXY)
+                                || host.systemd().isActive(Units.HAPROXY));
         };
     }
 

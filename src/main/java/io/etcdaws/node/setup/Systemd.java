@@ -81,7 +81,11 @@ record Systemd(Programs programs) {
     }
 
     boolean isEtcdActive() throws IOException {
-        return programs.succeeds("systemctl", "-q", "is-active", Units.ETCD);
+        return isActive(Units.ETCD);
+    }
+
+    boolean isActive(String unit) throws IOException {
+        return programs.succeeds("systemctl", "-q", "is-active", unit);
     }
 
     /** 0 if etcd does not run. */

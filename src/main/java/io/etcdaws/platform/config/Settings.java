@@ -32,6 +32,7 @@ public record Settings(
         Policy policy,
         PeersFileSettings peersFile,
         Optional<ChangeCommand> changeCommand,
+        Optional<Path> haproxyDirectory,
         DataDirectoryPart dataDirectory,
         Optional<Path> etcdLog,
         EtcdSettings etcd,

@@ -53,6 +53,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 policy,
                 peersFile(etcd, dataDirectory, policy),
                 changeCommand(),
+                reader.optionalPath("proxy.haproxy-dir"),
                 dataDirectory,
                 reader.optionalPath("etcd.log-file"),
                 etcd,

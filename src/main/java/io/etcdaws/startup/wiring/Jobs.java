@@ -35,6 +35,7 @@ import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.jobs.SharedStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
+import io.etcdaws.proxy.ProxyJob;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,9 @@ public final class Jobs implements RoundListener {
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
             new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
             new Entry<>("leader", it -> new LeaderJob(it, it.reports())));
+
+    /** A proxy runs these instead. */
+    static final List<Entry<Parts, ?>> OF_PROXY = List.of(new Entry<>("proxy", ProxyJob::new));
 
     private final List<Entry<Parts, ?>> entries;
     private final SharedStates states = new SharedStates();

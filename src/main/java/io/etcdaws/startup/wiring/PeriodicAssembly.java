@@ -65,7 +65,7 @@ final class PeriodicAssembly implements Jobs.Reports {
 
     private final MonotonicClock clock = SystemMonotonicClock.start();
     private final OpenConditions conditions = new OpenConditions();
-    private final Jobs jobs = new Jobs();
+    private final Jobs jobs;
     private final Metrics metrics = new Metrics(clock, Version.read(), conditions);
     private final Liveness liveness = new Liveness(clock, LONGEST_ROUND);
     private final Status status;
@@ -75,6 +75,7 @@ final class PeriodicAssembly implements Jobs.Reports {
     private volatile OwnEtcd etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
     private PeriodicAssembly(Settings settings, Map<String, String> environment, Executor blocking) {
+        this.jobs = new Jobs(settings.policy().role() == Role.MEMBER ? Jobs.ALL : Jobs.OF_PROXY);
         this.status = new Status(clock, Version.read(), settings.policy().role(), conditions);
         this.readiness = readiness(settings, blocking);
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
@@ -147,9 +148,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                 clock,
                 conditions,
                 this);
-        if (settings.policy().role() == Role.MEMBER) {
-            jobs.configure(context, parts);
-        }
+        jobs.configure(context, parts);
         status.checkWith((seen, recording) -> {
             HealthCollector collector = new HealthCollector(
                     HealthCollector.Purpose.PAGE,

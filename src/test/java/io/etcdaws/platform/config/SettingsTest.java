@@ -79,6 +79,7 @@ final class SettingsTest {
             group.terminate-hook          | terminating           | aws.terminateHook              | etcd-aws-terminate -> terminating
             proxy.group                   | masters               | aws.proxyGroup                 | none -> masters
                                           |                       | policy.role                    | MEMBER -> PROXY
+            proxy.haproxy-dir             | /haproxy              | haproxyDirectory               | none -> /haproxy
             proxy.by-tag                  | true                  | aws.byTag                      | false -> true
             metadata.endpoint             | http://127.0.0.1:1338 | aws.metadataEndpoint           | http://169.254.169.254 -> http://127.0.0.1:1338
             metadata.endpoint-mode        | ipv6                  | aws.metadataEndpoint           | http://169.254.169.254 -> http://127.0.0.1:1338

@@ -45,6 +45,10 @@ public final class Mistakes {
         String role = options.value("--role").orElse("");
         require(role.matches("member|once|proxy"), "--role must be member, once or proxy, not " + role);
         require(!options.isProxy() || options.group().isPresent(), "--role proxy requires --group");
+        options.value("--forwarder").ifPresent(name -> {
+            require(options.forwarder().isPresent(), "--forwarder must be haproxy, gateway or none, not " + name);
+            require(options.isProxy(), "--forwarder requires --role proxy");
+        });
         require(
                 options.etcd().equals(options.etcdVersion())
                         || options.etcdChecksum().orElse("").matches("[0-9a-f]{64}"),

@@ -14,9 +14,9 @@ public final class SettingsFiles {
     private SettingsFiles() {}
 
     /** The content of each file, by its path. */
-    public static Map<String, String> of(SetupOptions options, Tls tls) {
+    public static Map<String, String> of(SetupOptions options, Tls tls, Forwarder forwarder) {
         Map<String, String> files = new LinkedHashMap<>();
-        files.put(Layout.SETTINGS, ofEtcdAws(options, tls));
+        files.put(Layout.SETTINGS, ofEtcdAws(options, tls, forwarder));
         files.put(Layout.ETCD_SETTINGS, ofEtcd(options, tls));
         files.put(
                 Layout.CONFIGURATION + "/metrics.env",
@@ -41,7 +41,7 @@ public final class SettingsFiles {
                 .filter(text -> directory.matches("/\\P{Cntrl}*"));
     }
 
-    private static String ofEtcdAws(SetupOptions options, Tls tls) {
+    private static String ofEtcdAws(SetupOptions options, Tls tls, Forwarder forwarder) {
         EnvironmentLines lines = new EnvironmentLines()
                 .comment("Written by etcd-aws setup, which replaces it. See application.conf for all keys.")
                 .set("ETCD_AWS_PEERS_FILE_PATH", Layout.PEERS_FILE)
@@ -50,6 +50,9 @@ public final class SettingsFiles {
         options.group().ifPresent(group -> lines.set(options.isProxy() ? "PROXY_ASG" : "ETCD_AWS_GROUP_NAME", group));
         if (options.isProxy()) {
             lines.set("ETCD_AWS_PEERS_FILE_ON_CHANGE", Layout.PROGRAM + "/on-change");
+        }
+        if (forwarder == Forwarder.HAPROXY) {
+            lines.set(Forwarder.HAPROXY_SETTING, Layout.HAPROXY);
         }
         options.clusterToken().ifPresent(token -> lines.set("ETCD_AWS_ETCD_CLUSTER_TOKEN", token));
         if (tls.isOn()) {

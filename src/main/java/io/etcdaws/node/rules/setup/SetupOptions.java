@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The options of {@code setup}. Later ones override earlier ones, and an empty value removes one. Wrong options are read as far as
@@ -23,6 +24,7 @@ public final class SetupOptions {
     private static final List<String> STORED_VALUES = List.of(
             "--role",
             "--group",
+            "--forwarder",
             "--etcd",
             "--etcd-sha256",
             "--cluster-token",
@@ -68,7 +70,7 @@ public final class SetupOptions {
             case "--tls-name" -> tlsNames.add(value);
             case "--set" -> assign(settings, value, "[A-Z][A-Z0-9_]*", "--set requires KEY=VALUE");
             case "--etcd-set" -> assign(etcdSettings, value, "ETCD_[A-Z0-9_]*", "--etcd-set requires ETCD_KEY=VALUE");
-            case "--role", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
+            case "--role", "--forwarder", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
             case "--tls-client" -> values.put(name, Schemes.inLowerCase(value));
             case "--tls-authority" ->
                 values.put(
@@ -148,6 +150,12 @@ public final class SetupOptions {
 
     public boolean isProxy() {
         return role() == NodeRole.PROXY;
+    }
+
+    Optional<Forwarder> forwarder() {
+        return Stream.of(Forwarder.values())
+                .filter(it -> it.name().equalsIgnoreCase(value("--forwarder").orElse("")))
+                .findFirst();
     }
 
     public Optional<String> group() {

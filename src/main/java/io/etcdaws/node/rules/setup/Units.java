@@ -13,12 +13,14 @@ import java.util.Optional;
 public record Units(List<String> copied, List<String> enabled, List<String> disabled) {
     public static final String ETCD = "etcd.service";
     public static final String PERIODIC = "etcd-aws.service";
+    public static final String HAPROXY = "etcd-aws-proxy.service";
 
     /** Only the first release enables it. */
     public static final String ONCE = "etcd-aws-once.service";
 
     /** The release of etcd has no unit; Debian's package has one. */
-    public static Units of(SetupOptions options, Tls tls, boolean etcdIsFromRelease, boolean onceIsEnabled) {
+    public static Units of(
+            SetupOptions options, Tls tls, Forwarder forwarder, boolean etcdIsFromRelease, boolean onceIsEnabled) {
         List<String> copied = new ArrayList<>();
         List<String> enabled = new ArrayList<>();
         List<String> disabled = new ArrayList<>();
@@ -28,9 +30,8 @@ public record Units(List<String> copied, List<String> enabled, List<String> disa
             copied.add("etcd.service.d/etcd-aws.conf");
             addIf(tls.restrictsClients(), copied, "etcd.service.d/etcd-aws-restrict.conf");
             enabled.add(ETCD);
-        } else if (etcdIsFromRelease) {
-            enabled.addAll(List.of("etcd-gateway-restart.path", "etcd-gateway.service"));
         }
+        enabled.addAll(forwarder.units());
         addIf(options.wantsMetrics(), enabled, "etcd-aws-metrics.timer");
         addIf(tls.isOn(), enabled, "etcd-aws-certificates.timer");
         addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");

@@ -23,8 +23,13 @@ public final class SetupArguments {
                     "--role",
                     "ROLE",
                     "member (default): etcd, and etcd-aws in periodic mode. once: etcd; etcd-aws only decides how it"
-                            + " starts. proxy: not a member; keeps /var/lib/etcd-aws/endpoints up to date, and runs a gateway with --etcd."),
+                            + " starts. proxy: not a member; keeps /var/lib/etcd-aws/endpoints up to date, and forwards 127.0.0.1:2379 to the members."),
             text("--group", "NAME", "The auto scaling group of the members. Required for a proxy."),
+            text(
+                    "--forwarder",
+                    "NAME",
+                    "What forwards the clients of a proxy. haproxy (default for a new proxy): only to members that can serve them."
+                            + " gateway: etcd's gateway, which requires --etcd. none: nothing. An existing proxy keeps what it has."),
             text(
                     "--etcd",
                     "VERSION|SOURCE",

@@ -43,6 +43,7 @@ public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Pla
         }
         SetupRun run = start(session);
         run.installAgent();
+        run.installHaproxy();
         return apply(planOf(run), session);
     }
 
@@ -56,7 +57,7 @@ public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Pla
     }
 
     private static Plan planOf(SetupRun run) throws CommandFailed, Misuse {
-        return new Plan(run, run.attempt(new SetupPlanner(run.host(), run.options())::plan));
+        return new Plan(run, run.attempt(() -> new SetupPlanner(run.host(), run.options()).plan(!run.reports())));
     }
 
     @Override

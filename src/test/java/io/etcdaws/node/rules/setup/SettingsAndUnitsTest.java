@@ -27,7 +27,7 @@ class SettingsAndUnitsTest {
         SetupOptions options = new SetupOptions(stored, "/");
 
         assertEquals(stored, options.toStore(options.etcdChecksum()));
-        for (var file : SettingsFiles.of(options, tls).entrySet()) {
+        for (var file : SettingsFiles.of(options, tls, Forwarder.NONE).entrySet()) {
             assertEquals(Files.readString(root.resolve(file.getKey().substring(1))), file.getValue(), file.getKey());
         }
     }
@@ -42,7 +42,8 @@ class SettingsAndUnitsTest {
 
     private static String readBack(String value) {
         SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/");
-        String text = Objects.requireNonNull(SettingsFiles.of(options, Tls.OFF).get(Layout.SETTINGS));
+        String text = Objects.requireNonNull(
+                SettingsFiles.of(options, Tls.OFF, Forwarder.NONE).get(Layout.SETTINGS));
         List<EnvironmentFile.Assignment> read = EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))
                 .assignments();
         String found = read.get(read.size() - 1).value();
@@ -79,7 +80,8 @@ class SettingsAndUnitsTest {
     void aMemberGetsEtcdsUnitOnlyForAReleaseAndRestrictsOnlyClientsWithTheirOwnAuthority() {
         assertEquals(
                 List.of("etcd.service.d/etcd-aws.conf"),
-                Units.of(options(""), Tls.SINGLE_AUTHORITY, false, false).copied());
+                Units.of(options(""), Tls.SINGLE_AUTHORITY, Forwarder.NONE, false, false)
+                        .copied());
         assertEquals(
                 new Units(
                         List.of(
@@ -93,21 +95,24 @@ class SettingsAndUnitsTest {
                                 "etcd-aws-certificates.timer",
                                 "etcd-aws-audit.service"),
                         List.of("etcd-aws-once.service")),
-                Units.of(options("--metrics --audit-log a"), Tls.SEPARATE_AUTHORITIES, true, true));
+                Units.of(options("--metrics --audit-log a"), Tls.SEPARATE_AUTHORITIES, Forwarder.NONE, true, true));
     }
 
     @Test
-    void aProxyRunsAGatewayOnlyIfItHasEtcd() {
+    void aProxyRunsTheUnitsOfItsForwarder() {
         SetupOptions proxy = options("--role proxy --group g");
 
         assertEquals(
-                new Units(List.of(), List.of("etcd-aws.service"), List.of()), Units.of(proxy, Tls.OFF, false, false));
-        assertTrue(Units.of(proxy, Tls.OFF, true, false).enabled().contains("etcd-gateway.service"));
+                new Units(List.of(), List.of("etcd-aws.service"), List.of()),
+                Units.of(proxy, Tls.OFF, Forwarder.NONE, false, false));
+        assertTrue(Units.of(proxy, Tls.OFF, Forwarder.GATEWAY, true, false)
+                .enabled()
+                .contains("etcd-gateway.service"));
     }
 
     @Test
     void theRoleOnceHasNoPeriodicMode() {
-        Units once = Units.of(options("--role once"), Tls.OFF, false, true);
+        Units once = Units.of(options("--role once"), Tls.OFF, Forwarder.NONE, false, true);
 
         assertEquals(List.of("etcd.service", "etcd-aws-once.service"), once.enabled());
         assertEquals(List.of("etcd-aws.service"), once.disabled());

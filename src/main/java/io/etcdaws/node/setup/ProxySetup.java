@@ -1,0 +1,128 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.rules.setup.Forwarder;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.os.Retry;
+import io.etcdaws.proxy.rules.HaproxyConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+
+/** The part of {@code setup} that installs HAProxy, and moves a proxy from one forwarder to another. */
+record ProxySetup(Host host, SetupOptions options) {
+
+    private static final Duration UNTIL_LISTED = Duration.ofMinutes(2);
+    private static final Duration UNTIL_STARTED = Duration.ofSeconds(15);
+    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final String NO_HAPROXY = "this machine has no HAProxy 2.6 or later";
+    private static final String GET_HAPROXY = "Install the package haproxy, and run setup with --forwarder haproxy";
+
+    /** Where systemd looks for the program. */
+    private static final String SEARCH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
+
+    /**
+     * What will forward clients.
+     *
+     * @param installs whether HAProxy is still to be installed, which is true only in a dry run
+     * @param replaced the units of the forwarder that it replaces
+     */
+    record Plan(Forwarder forwarder, boolean installs, List<String> replaced) {}
+
+    /** An HAProxy of the operator is never upgraded or replaced. */
+    boolean isInstallationDue() throws IOException {
+        return Forwarder.wantsHaproxy(options, new PresentSettings(host).ofEtcdAws())
+                && !askVersion().succeeded()
+                && !host.programs().succeeds("systemctl", "cat", "haproxy.service");
+    }
+
+    private Programs.Result askVersion() throws IOException {
+        return host.programs().run("env", SEARCH, "haproxy", "-v");
+    }
+
+    /** The list gets what stays. The plan deals with a failure. */
+    void install(List<String> lasting) throws IOException {
+        host.say("installing the HAProxy of this distribution");
+        String script = "source " + Layout.PROGRAM + "/setup && install_haproxy";
+        if (host.programs().show(List.of("bash", "-c", script), host::say).succeeded()) {
+            lasting.add("HAProxy");
+        }
+    }
+
+    Plan plan(boolean hasEtcd, boolean dryRun) throws IOException, CommandFailed {
+        Map<String, String> present = new PresentSettings(host).ofEtcdAws();
+        boolean wanted = Forwarder.wantsHaproxy(options, present);
+        boolean installs = dryRun && isInstallationDue();
+        boolean hasHaproxy =
+                installs || (wanted && Forwarder.isSupportedHaproxy(askVersion().output()));
+        Forwarder chosen = Forwarder.choose(options, present, hasHaproxy, hasEtcd);
+        if (chosen == Forwarder.HAPROXY && !hasHaproxy) {
+            throw Host.failure(NO_HAPROXY + "; nothing was changed. " + GET_HAPROXY);
+        }
+        if (chosen == Forwarder.GATEWAY && !hasEtcd) {
+            throw Host.failure("--forwarder gateway requires --etcd; nothing was changed");
+        }
+        if (wanted && !hasHaproxy) {
+            String instead = hasEtcd
+                    ? "clients get etcd's gateway, which keeps them on a failed member"
+                    : "nothing forwards clients";
+            host.say("warning: " + NO_HAPROXY + ", so " + instead + ". " + GET_HAPROXY);
+        }
+        return new Plan(chosen, installs, present.containsKey("PROXY_ASG") ? enabledExcept(chosen) : List.of());
+    }
+
+    private List<String> enabledExcept(Forwarder chosen) throws IOException {
+        List<String> enabled = new ArrayList<>();
+        for (Forwarder other : EnumSet.complementOf(EnumSet.of(chosen))) {
+            for (String unit : other.units()) {
+                if (host.systemd().isEnabled(unit)) {
+                    enabled.add(unit);
+                }
+            }
+        }
+        return enabled;
+    }
+
+    /** The old forwarder serves until HAProxy has a list, and serves again if HAProxy does not start. */
+    NodeChange replacing(Plan plan) {
+        return new NodeChange(
+                plan.replaced().stream()
+                        .map(unit -> (options.starts() ? "disable and stop " : "disable ") + unit)
+                        .toList(),
+                back -> {
+                    boolean awaitsHaproxy = options.starts()
+                            && plan.forwarder() == Forwarder.HAPROXY
+                            && !plan.replaced().isEmpty();
+                    if (awaitsHaproxy) {
+                        await(Units.PERIODIC, UNTIL_LISTED, "etcd-aws has found no members for HAProxy");
+                    }
+                    for (String unit : plan.replaced()) {
+                        if (options.starts()) {
+                            host.systemd().disableAndStop(unit, back);
+                        } else {
+                            host.systemd().disable(unit, back);
+                        }
+                    }
+                    if (awaitsHaproxy) {
+                        await(Units.HAPROXY, UNTIL_STARTED, "HAProxy has not started");
+                    }
+                });
+    }
+
+    private void await(String unit, Duration limit, String otherwise) throws IOException, CommandFailed {
+        Retry retry = Retry.within(limit, PAUSE);
+        while (!Files.exists(host.path(Layout.HAPROXY + "/" + HaproxyConfig.FILE))
+                || !host.systemd().isActive(unit)) {
+            if (!retry.pause()) {
+                throw Host.failure(otherwise + ": see journalctl -u " + unit);
+            }
+        }
+    }
+}

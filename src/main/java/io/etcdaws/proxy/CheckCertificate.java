@@ -1,0 +1,60 @@
+package io.etcdaws.proxy;
+
+import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.etcd.credentials.Pem;
+import io.etcdaws.platform.etcd.credentials.Signatures;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** The certificate and key of etcd-aws in one text, with which HAProxy checks the members. */
+record CheckCertificate(String pem, String fingerprint) {
+
+    /** Empty if the members need none. Refuses files with which HAProxy would not start. */
+    static Optional<CheckCertificate> read(EtcdSettings etcd)
+            throws IOException, CredentialsException, GeneralSecurityException {
+        if (!etcd.clientScheme().equals("https")
+                || etcd.certFile().isEmpty()
+                || etcd.keyFile().isEmpty()) {
+            return Optional.empty();
+        }
+        List<X509Certificate> chain = load(etcd.certFile().get()).certificates();
+        PrivateKey key = load(etcd.keyFile().get()).privateKey();
+        if (!Signatures.belongTogether(chain.get(0), key)) {
+            throw new IOException("the key in " + etcd.keyFile().get() + " does not belong to the certificate in "
+                    + etcd.certFile().get());
+        }
+        StringBuilder pem = new StringBuilder();
+        for (X509Certificate certificate : chain) {
+            pem.append(block("CERTIFICATE", certificate.getEncoded()));
+        }
+        byte[] fingerprint =
+                MessageDigest.getInstance("SHA-1").digest(chain.get(0).getEncoded());
+        return Optional.of(new CheckCertificate(
+                pem + block("PRIVATE KEY", key.getEncoded()), HexFormat.of().formatHex(fingerprint)));
+    }
+
+    private static Pem load(Path file) throws IOException {
+        return new Pem(file, TextFile.decode(LimitedFile.readBytes(file, Pem.LARGEST_FILE_BYTES)));
+    }
+
+    private static String block(String kind, byte[] content) {
+        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + kind + "-----\n" + lines + "\n-----END " + kind + "-----\n";
+    }
+
+    @Override
+    public String toString() {
+        return fingerprint;
+    }
+}

@@ -1,0 +1,114 @@
+package io.etcdaws.proxy;
+
+import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.proxy.rules.Destination;
+import io.etcdaws.proxy.rules.HaproxyConfig;
+import io.etcdaws.proxy.rules.SlotChange;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives HAProxy the members and the certificate after each round: in files for its next start, and through its socket for now. */
+public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
+
+    private static final Logger log = LoggerFactory.getLogger(ProxyJob.class);
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+    /** The job remembers nothing, because HAProxy may restart at any time. */
+    public record State() {}
+
+    @Override
+    public State initial() {
+        return new State();
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        List<Destination> members = Destination.in(occasion.seen());
+        return parts.settings()
+                .haproxyDirectory()
+                .flatMap(directory -> Work.when(occasion.fresh() && !members.isEmpty(), DEADLINE, () -> {
+                    update(directory, members);
+                    return UnaryOperator.identity();
+                }));
+    }
+
+    private void update(Path directory, List<Destination> members)
+            throws IOException, CredentialsException, GeneralSecurityException {
+        EtcdSettings etcd = parts.settings().etcd();
+        Optional<CheckCertificate> certificate = CheckCertificate.read(etcd);
+        HaproxyConfig config = new HaproxyConfig(
+                etcd.clientPort(),
+                etcd.clientHttpPort().orElse(etcd.clientPort()),
+                etcd.clientScheme().equals("https"),
+                certificate.isPresent());
+        boolean hasRun = Files.exists(directory.resolve(HaproxyConfig.SOCKET));
+        try {
+            Files.createDirectories(directory);
+            if (certificate.isPresent()) {
+                store(
+                        directory.resolve(HaproxyConfig.CERTIFICATE),
+                        certificate.get().pem());
+            }
+            store(directory.resolve(HaproxyConfig.FILE), config.text(members));
+        } catch (IOException e) {
+            if (hasRun) {
+                follow(new Haproxy(directory), members); // A full disk must not leave the clients with old members.
+            }
+            throw e;
+        }
+        if (hasRun) {
+            updateRunning(new Haproxy(directory), config, certificate, members);
+        }
+    }
+
+    private static void updateRunning(
+            Haproxy haproxy, HaproxyConfig config, Optional<CheckCertificate> certificate, List<Destination> members)
+            throws IOException {
+        if (!haproxy.uses(config)) {
+            log.warn("restarting HAProxy, because the settings for etcd have changed to {}", config.description());
+            haproxy.end();
+            return;
+        }
+        follow(haproxy, members);
+        if (certificate.isPresent() && !haproxy.uses(certificate.get())) {
+            haproxy.use(certificate.get());
+            log.info("HAProxy checks the members with the new certificate");
+        }
+    }
+
+    private static void follow(Haproxy haproxy, List<Destination> members) throws IOException {
+        for (SlotChange change : SlotChange.toReach(members, haproxy.slots())) {
+            haproxy.apply(change, members);
+            log.info("{}", change.text());
+        }
+    }
+
+    /** Only this user can read the file. */
+    private static void store(Path file, String text) throws IOException {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+            AtomicFile.replace(file, (out, temporary) -> out.write(content));
+            log.info("wrote {}", file);
+        }
+    }
+}

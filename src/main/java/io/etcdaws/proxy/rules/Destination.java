@@ -1,0 +1,69 @@
+package io.etcdaws.proxy.rules;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A member to which a proxy may send clients.
+ *
+ * @param address never a DNS name
+ * @param reserve why it gets new clients only if no other member can take them; empty for most members
+ */
+public record Destination(String name, Address address, Optional<String> reserve) {
+
+    /** Empty unless the group has a single cluster with quorum. The proxy then keeps its last list. */
+    public static List<Destination> in(Observation seen) {
+        if (seen.clusters().isSeveral()) {
+            return List.of();
+        }
+        Map<Address, Destination> found = new TreeMap<>();
+        SeenCluster.withQuorum(seen).ifPresent(view -> {
+            for (Member member : view.members()) {
+                addressOf(member, view, seen)
+                        .ifPresent(address -> found.putIfAbsent(
+                                address, new Destination(member.toString(), address, whyReserve(member, view, seen))));
+            }
+        });
+        return List.copyOf(found.values());
+    }
+
+    /** Another etcd may have got the address of a dead member, and would pass the check. */
+    private static Optional<Address> addressOf(Member member, ClusterView view, Observation seen) {
+        return Stream.of(
+                        seen.addressOf(member, view.id()),
+                        seen.instanceOf(member).flatMap(Instance::address),
+                        Optional.of(member.peerUrls().get(0).host()))
+                .flatMap(Optional::stream)
+                .filter(address -> !address.isName())
+                .findFirst()
+                .filter(address ->
+                        seen.peers().getOrDefault(address, PeerState.Silent.NOT_ASKED).reportedCluster().stream()
+                                .allMatch(view.id()::equals));
+    }
+
+    private static Optional<String> whyReserve(Member member, ClusterView view, Observation seen) {
+        if (member.learner()) {
+            return Optional.of("it is a learner");
+        }
+        Predicate<Member> leaves =
+                voter -> seen.instanceOf(voter).filter(it -> !it.expected()).isPresent();
+        return leaves.test(member) && !view.voters().stream().allMatch(leaves)
+                ? Optional.of("it is about to leave")
+                : Optional.empty();
+    }
+
+    int weight() {
+        return reserve.isPresent() ? 0 : 1;
+    }
+}

@@ -1,0 +1,82 @@
+package io.etcdaws.proxy.rules;
+
+import io.etcdaws.model.etcd.Address;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a proxy sends its clients, and why not to the other members.
+ *
+ * @param address where clients connect
+ * @param faults those of the proxy itself
+ */
+public record Routing(String address, List<Route> members, List<Fault> faults) {
+
+    private static final String NOT_LISTED = "it is not in HAProxy's list yet";
+
+    /** The name is unknown while AWS or the cluster does not answer. */
+    public record Route(
+            @Nullable String name,
+            String address,
+            int connections,
+            boolean getsNewClients,
+            @Nullable String reason) {}
+
+    public record Fault(String text, String fix) {}
+
+    public static Routing unknown(String why) {
+        return new Routing(
+                HaproxyConfig.ADDRESS,
+                List.of(),
+                List.of(new Fault(why, "as root, run systemctl status etcd-aws-proxy")));
+    }
+
+    /** The members are empty if they are unknown. */
+    public static Routing of(List<Slot> slots, List<Destination> members) {
+        List<Slot> used = slots.stream().filter(it -> it.address().isPresent()).toList();
+        List<Destination> unlisted = new ArrayList<>(members);
+        List<Route> routes = new ArrayList<>();
+        for (Slot slot : used) {
+            Address address = slot.address().orElseThrow();
+            Optional<Destination> member =
+                    members.stream().filter(it -> it.address().equals(address)).findFirst();
+            member.ifPresent(unlisted::remove);
+            routes.add(new Route(
+                    member.map(Destination::name).orElse(null),
+                    address.host(),
+                    slot.connections(),
+                    getsNewClients(slot, used),
+                    slot.failure().or(() -> whyReserve(slot, member)).orElse(null)));
+        }
+        unlisted.forEach(it -> routes.add(new Route(it.name(), it.address().host(), 0, false, NOT_LISTED)));
+        List<Fault> faults = new ArrayList<>();
+        if (used.stream().allMatch(it -> it.failure().isPresent())) {
+            faults.add(new Fault(
+                    "no member passes the proxy's check, so clients stay where they are",
+                    "if the cluster is healthy, check this machine's certificate and its network"));
+        }
+        if (!unlisted.isEmpty()) {
+            faults.add(new Fault(
+                    "HAProxy's list lacks a member", "wait for the next round, or run systemctl status etcd-aws"));
+        }
+        return new Routing(HaproxyConfig.ADDRESS, List.copyOf(routes), List.copyOf(faults));
+    }
+
+    /** This follows {@link HaproxyConfig}: without another choice, the first member that passes gets all new clients. */
+    private static boolean getsNewClients(Slot slot, List<Slot> used) {
+        List<Slot> usual =
+                used.stream().filter(it -> !it.closed() && it.weight() > 0).toList();
+        return usual.isEmpty()
+                ? used.stream().filter(it -> it.failure().isEmpty()).limit(1).anyMatch(slot::equals)
+                : usual.contains(slot);
+    }
+
+    private static Optional<String> whyReserve(Slot slot, Optional<Destination> member) {
+        return slot.weight() > 0
+                ? Optional.empty()
+                : Optional.of(member.flatMap(Destination::reserve)
+                        .orElse("in the last round, it was a learner or about to leave"));
+    }
+}

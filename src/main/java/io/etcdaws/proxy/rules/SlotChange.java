@@ -1,0 +1,65 @@
+package io.etcdaws.proxy.rules;
+
+import io.etcdaws.model.etcd.Address;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A change of one slot of a running HAProxy. It touches no connection of another slot.
+ *
+ * @param text for the log
+ * @param commands one line for HAProxy's socket
+ */
+public record SlotChange(String text, String commands) {
+
+    /** New members come first, so that clients always have somewhere to go. */
+    public static List<SlotChange> toReach(List<Destination> wanted, List<Slot> slots) {
+        List<SlotChange> changes = new ArrayList<>();
+        Iterator<Slot> free =
+                slots.stream().filter(it -> it.address().isEmpty()).iterator();
+        List<Slot> unwanted = new ArrayList<>(slots);
+        for (Destination member : wanted) {
+            Optional<Slot> own = slots.stream()
+                    .filter(it -> it.address().equals(Optional.of(member.address())))
+                    .findFirst();
+            own.ifPresent(unwanted::remove);
+            own.filter(it -> it.weight() != member.weight()).ifPresent(it -> changes.add(assign(it, member)));
+            if (own.isEmpty() && free.hasNext()) {
+                changes.add(assign(free.next(), member));
+            }
+        }
+        unwanted.forEach(slot -> slot.address().ifPresent(address -> changes.add(release(slot, address))));
+        return List.copyOf(changes);
+    }
+
+    private static SlotChange assign(Slot slot, Destination member) {
+        return of(
+                slot,
+                member.name() + " at " + member.address()
+                        + member.reserve()
+                                .map(why -> " gets no new clients, because " + why)
+                                .orElse(" gets clients"),
+                "set server checks/SLOT addr " + member.address(),
+                "set server checks/SLOT state ready",
+                "set server clients/SLOT addr " + member.address(),
+                "set server clients/SLOT weight " + member.weight(),
+                "set server clients/SLOT state ready");
+    }
+
+    private static SlotChange release(Slot slot, Address address) {
+        return of(
+                slot,
+                address + " is no longer a member, so its connections are closed",
+                "set server checks/SLOT state maint",
+                "set server clients/SLOT state maint",
+                "shutdown sessions server clients/SLOT");
+    }
+
+    private static SlotChange of(Slot slot, String text, String... commands) {
+        return new SlotChange(
+                text + " (" + slot.name() + " of HAProxy)",
+                String.join("; ", commands).replace("SLOT", slot.name()));
+    }
+}

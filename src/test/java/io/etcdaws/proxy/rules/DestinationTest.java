@@ -1,0 +1,49 @@
+package io.etcdaws.proxy.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.membership.rules.Scene;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DestinationTest {
+    private static List<String> of(String... nodes) {
+        return Destination.in(Scene.of("i-000000f1 10.0.5.1")
+                        .nodes(nodes)
+                        .set("role", "proxy")
+                        .observation())
+                .stream()
+                .map(it -> it.address() + it.reserve().map(why -> " " + why).orElse(""))
+                .toList();
+    }
+
+    @Test
+    void aFailedMemberStaysInTheListSoThatOnlyTheCheckDecides() {
+        assertEquals(
+                List.of("10.0.0.1", "10.0.0.2", "10.0.0.3"),
+                of("a leader", "b voter", "c voter silent", "d not-serving"));
+    }
+
+    @Test
+    void learnersAndLeavingMembersAreTheReserve() {
+        assertEquals(
+                List.of("10.0.0.1", "10.0.0.2 it is about to leave", "10.0.0.3 it is a learner"),
+                of("a leader", "b voter, Terminating:Wait", "c learner"));
+    }
+
+    @Test
+    void ifAllVotersAreLeavingTheyAllGetClients() {
+        assertEquals(List.of("10.0.0.1", "10.0.0.2"), of("a leader, Terminating:Wait", "b voter, Terminating:Wait"));
+    }
+
+    @Test
+    void thereIsNoNewListWithoutASingleClusterWithQuorum() {
+        assertEquals(List.of(), of("a voter no-quorum", "b voter silent", "c voter silent"));
+        assertEquals(List.of(), of("a leader", "b voter", "c voter cluster c2"));
+    }
+
+    @Test
+    void anAddressThatAnotherClusterHasTakenIsLeftOut() {
+        assertEquals(List.of("10.0.0.1", "10.0.0.2"), of("a leader", "b voter", "c voter cluster c2, outside"));
+    }
+}

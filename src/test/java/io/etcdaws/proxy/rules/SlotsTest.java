@@ -1,0 +1,66 @@
+package io.etcdaws.proxy.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.etcdaws.model.etcd.Address;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SlotsTest {
+    private static final String TABLE = """
+            # pxname,svname,scur,status,weight,check_status,last_chk,addr,
+            checks,slot1,0,DOWN,1,* L7RSP,"one, two",10.0.0.1:2379,
+            checks,slot2,0,UP,1,L7OK,(tcp-check),[fd00::2]:2379,
+            checks,slot3,0,MAINT,1,,,10.0.0.9:2379,
+            clients,slot1,0,DOWN,1,L7STS,Service Unavailable,10.0.0.1:2379,
+            clients,slot2,7,UP 1/8,0,L7OK,,[fd00::2]:2379,
+            clients,slot3,0,MAINT,1,,,10.0.0.9:2379,
+
+            """;
+    private static final Destination FAILED = new Destination("a", Address.parse("10.0.0.1"), Optional.empty());
+    private static final Destination LEAVING = new Destination("b", Address.parse("fd00::2"), Optional.of("it leaves"));
+    private static final Destination NEW = new Destination("c", Address.parse("10.0.0.3"), Optional.empty());
+
+    private static List<String> changes(Destination... wanted) {
+        return SlotChange.toReach(List.of(wanted), Slot.parse(TABLE)).stream()
+                .map(SlotChange::text)
+                .toList();
+    }
+
+    @Test
+    void membersKeepTheirSlotsInAnyOrder() {
+        assertEquals(List.of(), changes(LEAVING, FAILED));
+    }
+
+    @Test
+    void aNewMemberGetsAFreeSlotBeforeAnOldOneIsReleased() {
+        assertEquals(
+                List.of(
+                        "c at 10.0.0.3 gets clients (slot3 of HAProxy)",
+                        "10.0.0.1 is no longer a member, so its connections are closed (slot1 of HAProxy)"),
+                changes(LEAVING, NEW));
+    }
+
+    @Test
+    void theRoutingShowsThatTheReserveServesAndThatAMemberIsMissing() {
+        Routing routing = Routing.of(Slot.parse(TABLE), List.of(FAILED, LEAVING, NEW));
+
+        assertEquals(
+                List.of("a false 0", "b true 7", "c false 0"),
+                routing.members().stream()
+                        .map(it -> it.name() + " " + it.getsNewClients() + " " + it.connections())
+                        .toList());
+        assertEquals(
+                List.of("HAProxy's list lacks a member"),
+                routing.faults().stream().map(Routing.Fault::text).toList());
+    }
+
+    @Test
+    void anotherAnswerIsNeverAnEmptyList() {
+        for (String answer : List.of("", "Permission denied\n", TABLE.substring(0, TABLE.length() - 20))) {
+            assertThrows(IllegalArgumentException.class, () -> Slot.parse(answer), answer);
+        }
+    }
+}
