@@ -628,11 +628,12 @@ def surroundings() -> dict[str, str]:
 def main() -> None:
     # These import this module.
     from benchmark_changes import changes, tenfold
+    from benchmark_clients import clients
     from benchmark_compare import compare
     from benchmark_release import release
     from benchmark_restore import restore
 
-    ROWS.update(release=release, restore=restore, changes=changes, tenfold=tenfold, compare=compare)
+    ROWS.update(release=release, restore=restore, changes=changes, tenfold=tenfold, compare=compare, clients=clients)
     parser = argparse.ArgumentParser()
     parser.add_argument("--repetitions", type=int, default=10)
     parser.add_argument("--rounds", type=int, default=2000)
