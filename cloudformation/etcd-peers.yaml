@@ -1043,7 +1043,7 @@ Resources:
     Condition: HasAlarms
     Properties:
       AlarmDescription: >-
-        etcd's database has used 85 % of its quota (DatabaseQuota). When it is full, the cluster refuses all writes. Delete keys,
+        etcd's database has used 85 % of its quota (DatabaseQuota). When it is full, the cluster refuses all writes. Run etcd-aws usage,
         or see "The database is nearly full" in docs/alerts.md.
       Namespace: etcd-aws
       MetricName: DatabaseUsed

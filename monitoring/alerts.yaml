@@ -121,7 +121,7 @@ groups:
         annotations:
           summary: >-
             etcd's database on {{ $labels.instance }} has reached {{ $value | humanizePercentage }} of its quota. At 100% etcd
-            refuses all writes.
+            refuses all writes. etcd-aws usage shows what fills it.
           runbook_url: docs/alerts.md#the-database-is-nearly-full
 
       - alert: EtcdDiskSlow

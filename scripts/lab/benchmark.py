@@ -630,10 +630,13 @@ def main() -> None:
     from benchmark_changes import changes, tenfold
     from benchmark_clients import clients
     from benchmark_compare import compare
+    from benchmark_namespace import namespace
     from benchmark_release import release
     from benchmark_restore import restore
+    from benchmark_usage import usage
 
     ROWS.update(release=release, restore=restore, changes=changes, tenfold=tenfold, compare=compare, clients=clients)
+    ROWS.update(namespace=namespace, usage=usage)
     parser = argparse.ArgumentParser()
     parser.add_argument("--repetitions", type=int, default=10)
     parser.add_argument("--rounds", type=int, default=2000)

@@ -50,7 +50,7 @@ public final class EtcdGateway {
     }
 
     /** etcd leaves out empty arrays. */
-    static List<JsonElement> array(JsonObject json, String key) {
+    public static List<JsonElement> array(JsonObject json, String key) {
         return json.has(key) ? json.getAsJsonArray(key).asList() : List.of();
     }
 
@@ -99,7 +99,7 @@ public final class EtcdGateway {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String decode(JsonElement json, String key) {
+    public static String decode(JsonElement json, String key) {
         String text = json.getAsJsonObject().get(key).getAsString();
         return new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8);
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.ClusterBackup;
 import io.etcdaws.backup.undo.History;
 import io.etcdaws.platform.CommandFailed;
@@ -18,14 +18,11 @@ import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.TypedTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Lists what changed in some keys, and when. */
 public final class HistoryCommand implements Query {
-    private static final Duration USUAL_SPAN = Duration.ofHours(1);
 
     private static final Option<TypedTime> SINCE = Option.of(
             "--since",
@@ -40,6 +37,7 @@ public final class HistoryCommand implements Query {
                 .withOptions(
                         KeyOptions.PREFIX,
                         KeyOptions.EXCEPT,
+                        KeyOptions.NAMESPACE,
                         SINCE,
                         KeyOptions.VALUES,
                         BackupAccess.FROM,
@@ -48,7 +46,8 @@ public final class HistoryCommand implements Query {
                         Options.TIMEOUT)
                 .withExample("history --prefix /config/", "List the changes of the last hour.")
                 .withExample(
-                        "history /config/color --since '5 hours ago' --values", "Show the values that one key had.");
+                        "history /config/color --since '5 hours ago' --values", "Show the values that one key had.")
+                .withExample("history --namespace shop", "List the changes in a namespace of Kubernetes.");
     }
 
     @Override
@@ -58,7 +57,7 @@ public final class HistoryCommand implements Query {
 
     private static Report list(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
         Invocation invocation = session.invocation();
-        Selection selection = KeyOptions.selection(invocation);
+        KeySet selection = KeyOptions.keys(invocation);
         if (invocation.has(SINCE)
                 && !invocation.has(BackupAccess.FROM)
                 && session.settings().snapshots().location().isEmpty()) {
@@ -68,10 +67,7 @@ public final class HistoryCommand implements Query {
                             + ". Without --since, the changes are listed by revision");
         }
         invocation.value(SINCE).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--since " + it));
-        Instant since = invocation
-                .value(SINCE)
-                .map(TypedTime::instant)
-                .orElseGet(() -> Instant.now().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
+        Optional<Instant> since = invocation.value(SINCE).map(TypedTime::instant);
         KeySources sources = KeySources.open(session);
         HistoryReport report = new HistoryReport(
                 selection, invocation.output() == OutputFormat.TEXT ? Optional.of(session::say) : Optional.empty());

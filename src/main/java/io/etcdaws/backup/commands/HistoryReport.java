@@ -2,11 +2,19 @@ package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.etcdaws.backup.namespace.ObjectDecoder;
+import io.etcdaws.backup.rules.deletion.Deletion;
+import io.etcdaws.backup.rules.deletion.Deletions;
+import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.undo.Escapes;
 import io.etcdaws.backup.rules.undo.HistoryEntry;
-import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.History;
 import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.etcd.KeyChange;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -21,25 +29,21 @@ final class HistoryReport implements History.Listener {
     /** A JSON document is built in memory. */
     private static final int MOST_JSON_CHARACTERS = 1_000_000;
 
-    private final Selection selection;
+    private final Deletions deletions;
     private final Optional<Consumer<String>> lines;
     private final JsonArray changes = new JsonArray();
     private final JsonArray notes = new JsonArray();
     private long characters;
     private long count;
-    private Optional<HistoryEntry> largestDeletion = Optional.empty();
 
-    HistoryReport(Selection selection, Optional<Consumer<String>> lines) {
-        this.selection = selection;
+    HistoryReport(KeySet selection, Optional<Consumer<String>> lines) {
+        this.deletions = new Deletions(selection);
         this.lines = lines;
     }
 
     @Override
     public void changed(HistoryEntry entry) {
         count++;
-        if (entry.deleted() >= largestDeletion.map(HistoryEntry::deleted).orElse(1L)) {
-            largestDeletion = Optional.of(entry);
-        }
         if (lines.isPresent()) {
             String time = entry.at().map(TIME::format).orElse("time not recorded");
             lines.get()
@@ -49,6 +53,22 @@ final class HistoryReport implements History.Listener {
             JsonObject json = json(entry);
             characters += json.toString().length();
             changes.add(json);
+        }
+    }
+
+    @Override
+    public void seen(KeyChange change, Optional<Instant> at) {
+        Key key = Key.of(change.key().toArrayUnsafe());
+        if (!deletions.follows(key)) {
+            return;
+        }
+        if (change.isDeletion()) {
+            deletions.deleted(change.revision(), at, key);
+        } else {
+            KubeObject.Life life = change.lease() != 0
+                    ? KubeObject.Life.EXPIRING
+                    : ObjectDecoder.decode(change).map(KubeObject::life).orElse(KubeObject.Life.ACTIVE);
+            deletions.written(change.revision(), key, change.version() == 1, life);
         }
     }
 
@@ -79,10 +99,33 @@ final class HistoryReport implements History.Listener {
         json.add("changes", changes);
         json.add("notes", notes);
         json.addProperty("truncated", changes.size() < count);
-        String advice = largestDeletion
-                .map(it -> "To see the way back to before the largest deletion, run: "
-                        + selection.undoCommand(it.revision() - 1, false) + " --dry-run")
-                .orElse(count == 0 ? "found no change of these keys" : "");
-        return Report.of(advice, json);
+        Optional<Deletions.Advice> advice = deletions.end();
+        advice.ifPresent(it -> json.add("largestDeletion", toJson(it)));
+        return Report.of(
+                advice.map(HistoryReport::describe).orElse(count == 0 ? "found no change of these keys" : ""), json);
+    }
+
+    private static JsonObject toJson(Deletions.Advice advice) {
+        JsonObject json = new JsonObject();
+        json.addProperty("revision", advice.deletion().firstRevision());
+        json.addProperty("lastRevision", advice.deletion().lastRevision());
+        json.addProperty("deleted", advice.deletion().count());
+        json.addProperty("wayBack", Escapes.inAscii(advice.command()));
+        json.addProperty("exact", advice.isExact());
+        return json;
+    }
+
+    private static String describe(Deletions.Advice advice) {
+        Deletion deletion = advice.deletion();
+        String event = deletion.firstRevision() == deletion.lastRevision()
+                ? ""
+                : "Revisions " + deletion.firstRevision() + " to " + deletion.lastRevision() + " are one deletion of "
+                        + deletion.namespace().map(Namespace::toString).orElse(UndoReport.keys(deletion.count()))
+                        + ".\n";
+        return event
+                + (advice.isExact()
+                        ? ""
+                        : "The next command can also include keys that the deletion did not touch, so read its plan.\n")
+                + "To see the way back to before the largest deletion, run: " + advice.command() + " --dry-run";
     }
 }

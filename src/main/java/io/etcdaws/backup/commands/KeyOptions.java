@@ -1,6 +1,8 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Prefix;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.platform.cli.Invocation;
@@ -26,13 +28,24 @@ final class KeyOptions {
                     "With --prefix: not the keys that begin like this. Can be repeated.")
             .repeatable();
 
+    static final Option<Namespace> NAMESPACE = Option.of(
+            "--namespace",
+            "NAME",
+            Namespace::parse,
+            "A namespace of Kubernetes with all its objects, in place of keys.");
     static final Option<Boolean> VALUES = Option.flag("--values", "Also show the values, which can be secrets.");
 
     private KeyOptions() {}
 
-    static Selection selection(Invocation invocation) throws Misuse {
+    static KeySet keys(Invocation invocation) throws Misuse {
+        if (invocation.has(NAMESPACE)) {
+            if (invocation.argument().isPresent() || invocation.has(PREFIX) || invocation.has(EXCEPT)) {
+                throw new Misuse("--namespace cannot be combined with a key, --prefix or --except");
+            }
+            return invocation.value(NAMESPACE).orElseThrow();
+        }
         if (invocation.argument().isEmpty() && !invocation.has(PREFIX)) {
-            throw new Misuse("name a key, or several with --prefix");
+            throw new Misuse("name a key, or several with --prefix or --namespace");
         }
         try {
             return new Selection(
@@ -42,7 +55,7 @@ final class KeyOptions {
         }
     }
 
-    private static List<Prefix> all(Option<Prefix> option, Invocation invocation) {
+    static List<Prefix> all(Option<Prefix> option, Invocation invocation) {
         return invocation.given().stream()
                 .filter(it -> it.name().equals(option.name()))
                 .map(it -> Prefix.parse(it.value()))

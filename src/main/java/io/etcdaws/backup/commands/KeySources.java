@@ -64,7 +64,7 @@ record KeySources(Optional<KeySpace> etcd, Optional<ClusterBackup> backup, Scrat
                         backup + " has no good snapshot; see etcd-aws snapshot list with the same --from"));
     }
 
-    private static Scratch scratch(Session session) throws IOException {
+    static Scratch scratch(Session session) throws IOException {
         Scratch scratch = new Scratch(ScratchDirectory.ON_DISK);
         session.atEnd(scratch);
         return scratch;

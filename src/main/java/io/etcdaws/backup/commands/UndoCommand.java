@@ -1,11 +1,14 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.backup.undo.ClusterBackup;
 import io.etcdaws.backup.undo.Difference;
-import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.backup.undo.Past;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -19,7 +22,6 @@ import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.TypedRevision;
 import io.etcdaws.platform.config.TypedTime;
-import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -27,7 +29,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Puts keys back as they were, in the running cluster. */
-public final class UndoCommand implements Change<UndoCommand.Plan> {
+public final class UndoCommand implements Change<UndoPlan> {
 
     private static final Option<TypedTime> AT = Option.of(
             "--at",
@@ -45,18 +47,18 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
             Option.flag("--delete-new", "Also delete the keys that were created since.");
     private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
 
-    record Plan(UndoReport report, KeySpace etcd) {}
-
     @Override
     public Usage usage() {
         return Usage.of("undo", "Put keys back as they were, in the running cluster. It shows the difference first.")
                 .withDetails(
                         "It reads etcd's own history, or the backup if that was compacted. It leaves keys with a lease alone, and never"
-                                + " overwrites a key that somebody changes meanwhile. If it is interrupted, run it again.")
+                                + " overwrites a key that somebody changes meanwhile. If it is interrupted, run it again."
+                                + " With --namespace, it brings back deleted objects while the controllers run, and checks that they stay.")
                 .withArgument("KEY", KeyOptions.KEY)
                 .withOptions(
                         KeyOptions.PREFIX,
                         KeyOptions.EXCEPT,
+                        KeyOptions.NAMESPACE,
                         AT,
                         REVISION,
                         DELETE_NEW,
@@ -70,18 +72,24 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
                         "Show how these keys differ from then.")
                 .withExample(
                         "undo /config/color --revision 4710",
-                        "Take back what happened to one key from revision 4711 on.");
+                        "Take back what happened to one key from revision 4711 on.")
+                .withExample(
+                        "undo --namespace shop", "Bring back a namespace as it was just before its deletion began.");
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public UndoPlan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         return new AsOfAdvice(session).around(UndoCommand::compare);
     }
 
-    private static Plan compare(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
+    private static UndoPlan compare(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
         Invocation invocation = session.invocation();
-        Selection selection = KeyOptions.selection(invocation);
-        if (invocation.has(AT) == invocation.has(REVISION)) {
+        KeySet keys = KeyOptions.keys(invocation);
+        if (keys instanceof Namespace && (invocation.has(DELETE_NEW) || invocation.has(KeyOptions.VALUES))) {
+            throw new Misuse(
+                    "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
+        }
+        if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof Selection)) {
             throw new Misuse("name the moment with either --at or --revision; etcd-aws history shows both");
         }
         Optional<Instant> time = invocation.value(AT).map(TypedTime::instant);
@@ -93,17 +101,24 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
         KeySpace etcd = sources.requireEtcd();
         Instant now = Instant.now();
         long present = etcd.revision();
-        long revision = time.isPresent()
-                ? requireBackup(sources)
-                        .revisionAt(time.get(), now, present, RevisionFinder.FOR_THE_RECORDER, session::say)
-                : invocation.value(REVISION).orElseThrow();
-        if (time.isEmpty() && revision > present) {
+        Optional<Long> revision = time.isPresent()
+                ? Optional.of(requireBackup(sources)
+                        .revisionAt(time.get(), now, present, RevisionFinder.FOR_THE_RECORDER, session::say))
+                : invocation.value(REVISION);
+        if (time.isEmpty() && revision.orElse(present) > present) {
             throw new Misuse("--revision: etcd is only at revision " + present);
         }
+        if (keys instanceof Namespace namespace) {
+            Past.Reader reader = new Past.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
+            return new NamespaceUndoPlan(NamespaceDifference.find(namespace, revision, reader), etcd);
+        }
         Difference.Request request = new Difference.Request(
-                selection, revision, invocation.has(DELETE_NEW), invocation.has(KeyOptions.VALUES));
+                (Selection) keys,
+                revision.orElseThrow(),
+                invocation.has(DELETE_NEW),
+                invocation.has(KeyOptions.VALUES));
         Difference difference = Difference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
-        return new Plan(new UndoReport(difference, present), etcd);
+        return new KeysUndoPlan(new UndoReport(difference, present), etcd);
     }
 
     private static ClusterBackup requireBackup(KeySources sources) throws CommandFailed {
@@ -115,30 +130,20 @@ public final class UndoCommand implements Change<UndoCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
-        return plan.report().ofPlan();
+    public Report describe(UndoPlan plan) {
+        return plan.describe();
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed {
-        Difference difference = plan.report().difference();
-        Undo undo = new Undo(plan.etcd(), session::say);
-        session.say(describe(plan).text().stripTrailing());
-        if (difference.writeCount() == 0) {
-            return plan.report().ofResult(undo);
-        }
-        if (!session.invocation().has(YES)
-                && !session.confirm("Change " + UndoReport.keys(difference.writeCount()) + "?")) {
+    public Report apply(UndoPlan plan, Session session) throws CommandFailed {
+        session.say(plan.describe().text().stripTrailing());
+        Optional<String> question = plan.question();
+        if (question.isPresent() && !session.invocation().has(YES) && !session.confirm(question.get())) {
             throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
-        LastWords lastWords = new LastWords(session, plan.report().ofSignal());
+        LastWords lastWords = new LastWords(session, plan.lastWords());
         try {
-            undo.apply(difference);
-            return plan.report().ofResult(undo);
-        } catch (EtcdException e) {
-            return plan.report().ofInterruption(undo, ExitCode.ETCD_REFUSED, e);
-        } catch (IOException e) {
-            return plan.report().ofInterruption(undo, ExitCode.of(e), e);
+            return plan.apply(session::say);
         } finally {
             lastWords.withdraw();
         }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * A snapshot whose end is checked while it is read: its last 32 bytes must be the SHA-256 of everything before them. Otherwise the
  * read that reaches the end throws {@link DamagedSnapshot}.
  */
-final class CheckedSnapshot extends BulkInputStream {
+public final class CheckedSnapshot extends BulkInputStream {
     static final int HASH_BYTES = 32;
 
     /** A database is a multiple of this, which is how etcdutl knows whether a hash follows. */
@@ -52,7 +52,7 @@ final class CheckedSnapshot extends BulkInputStream {
     }
 
     /** Checks what a member streams. */
-    static CheckedSnapshot of(MemberSnapshot member) {
+    public static CheckedSnapshot of(MemberSnapshot member) {
         return new CheckedSnapshot("the snapshot that etcd sent", member.data(), Optional.empty());
     }
 

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 public record ClusterBackup(Backup all, ClusterId cluster) {
     public static final String NO_LOCATION = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION)";
 
-    ChangeFiles changes() {
+    public ChangeFiles changes() {
         return all.changesOf(cluster);
     }
 

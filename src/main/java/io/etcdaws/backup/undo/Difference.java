@@ -55,7 +55,7 @@ public final class Difference {
             throws IOException, CommandFailed {
         Past past = new Past.Reader(etcd, backup, request.selection(), scratch, progress).read(request.revision());
         Difference difference = new Difference(request, past, scratch.newBuffer());
-        Past.readRanges(etcd, request.selection(), KeySpace.NOW, difference::addPresent);
+        Past.readRanges(etcd, request.selection().ranges(), KeySpace.NOW, difference::addPresent);
         difference.addDeletedBefore(Optional.empty());
         return difference;
     }

@@ -6,40 +6,35 @@ import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.undo.Escapes;
 import io.etcdaws.backup.rules.undo.HistoryEntry;
 import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.backup.rules.undo.Summary;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.etcd.client.Watch;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.util.ByteString;
 
 /** Lists the changes of the selected keys: those that are recorded, with their times, and then the later ones from etcd itself. */
 public final class History {
-    /** etcd reads all the revisions of a watch again and again, and its writes wait meanwhile. */
-    private static final long MOST_REVISIONS_FROM_ETCD = 10_000;
+    private static final Duration USUAL_SPAN = Duration.ofHours(1);
 
-    /** An empty etcd has this revision, which is no change. */
-    private static final long EMPTY_REVISION = 1;
-
-    /** Receives both in the order of the revisions. */
+    /** Receives everything in the order of the revisions. */
     public interface Listener {
         void changed(HistoryEntry entry);
+
+        /** Receives each single change, also of the keys that are not selected. */
+        default void seen(KeyChange change, Optional<Instant> at) {}
 
         /** Says which changes are not listed, or that times are missing. */
         void note(String text);
     }
 
-    /** Lists what the store has after a revision, and returns the last one. */
-    private interface Store {
-        long listAfter(long revision) throws IOException;
-    }
-
-    private final Selection selection;
+    private final KeySet selection;
     private final boolean showsValues;
     private final Listener listener;
     private final Summary summary;
@@ -47,38 +42,46 @@ public final class History {
     private boolean foundAny;
     private boolean foundLongerKey;
 
-    public History(Selection selection, boolean showsValues, Listener listener) {
+    public History(KeySet selection, boolean showsValues, Listener listener) {
         this.selection = selection;
-        this.asPrefix = selection.keyAsPrefix();
+        this.asPrefix = selection instanceof Selection named ? named.keyAsPrefix() : Optional.empty();
         this.showsValues = showsValues;
         this.listener = listener;
         this.summary = new Summary(listener::changed);
     }
 
-    /** The time only applies to recorded changes. */
-    public void list(Optional<ClusterBackup> backup, Optional<KeySpace> etcd, Instant since, Scratch scratch)
+    /** The time only applies to recorded changes. Without one, it lists the last hour of them. */
+    public void list(Optional<ClusterBackup> backup, Optional<KeySpace> etcd, Optional<Instant> since, Scratch scratch)
             throws IOException {
-        Optional<ChangePortions> changes = backup.map(it -> new ChangePortions(it, scratch));
-        OptionalLong recorded = changes.isPresent()
-                ? listRecorded(backup.orElseThrow(), etcd, changes.get(), since)
-                : OptionalLong.empty();
+        ChangeLog log = new ChangeLog(backup, scratch, new ChangeLog.Listener() {
+            @Override
+            public void changed(KeyChange change, Optional<Instant> at) {
+                add(change, at);
+            }
+
+            @Override
+            public void missing(String why) {
+                note(why);
+            }
+        });
+        Instant start = since.orElseGet(() -> Instant.now().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
+        OptionalLong recorded =
+                backup.isPresent() ? listRecorded(backup.get(), etcd, log, start) : OptionalLong.empty();
         if (recorded.isEmpty()) {
             note("there are no times, because "
                     + backup.map(it -> "no changes are recorded in " + it.changes())
-                            .orElse(ClusterBackup.NO_LOCATION) + ". So --since has no effect");
+                            .orElse(ClusterBackup.NO_LOCATION)
+                    + (since.isPresent() ? ". So --since has no effect" : ""));
         }
         if (etcd.isPresent()) {
-            listFromEtcd(
-                    etcd.get(),
-                    recorded.orElse(EMPTY_REVISION),
-                    after -> changes.isPresent() ? listAfter(after, changes.get()) : after);
+            log.readFromEtcd(etcd.get(), recorded.orElse(ChangeLog.EMPTY_REVISION));
         } else {
             note("no running cluster was read, so only recorded changes are listed");
         }
         summary.flush();
         if (!foundAny && asPrefix.isPresent() && (foundLongerKey || (etcd.isPresent() && hasLongerKey(etcd.get())))) {
             note("other keys begin like this one. For their changes, use --prefix "
-                    + selection.key().orElseThrow().quoted());
+                    + selection.ranges().get(0).first().quoted());
         }
     }
 
@@ -89,13 +92,12 @@ public final class History {
     }
 
     /** Returns the last recorded revision. */
-    private OptionalLong listRecorded(
-            ClusterBackup backup, Optional<KeySpace> etcd, ChangePortions changes, Instant since) throws IOException {
+    private OptionalLong listRecorded(ClusterBackup backup, Optional<KeySpace> etcd, ChangeLog log, Instant since)
+            throws IOException {
         Optional<ChangeFile> first = backup.changes().first();
         if (first.isEmpty()) {
             return OptionalLong.empty();
         }
-
         RevisionFinder finder = backup.all()
                 .finder(
                         backup.cluster(),
@@ -103,18 +105,7 @@ public final class History {
                         etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty());
         long start = start(finder, since, first.get().first() - 1);
         backup.changes().suspectBetween(start, Long.MAX_VALUE).forEach(mark -> note(Provenance.describeSuspect(mark)));
-        return OptionalLong.of(listAfter(start, changes));
-    }
-
-    private long listAfter(long start, ChangePortions changes) throws IOException {
-        for (long after = start; ; ) {
-            ChangePortions.End end = changes.read(after, Long.MAX_VALUE, (change, at) -> add(change, Optional.of(at)));
-            if (end.obstacle().isEmpty()) {
-                return end.revision();
-            }
-            note("changes are missing here: " + end.obstacle().get());
-            after = changes.endOfObstacle(end.revision());
-        }
+        return OptionalLong.of(log.readRecorded(start, Long.MAX_VALUE));
     }
 
     /** The revision after which the list begins. People look here after a refusal, so an unproven time only makes it begin earlier. */
@@ -134,38 +125,8 @@ public final class History {
         return Math.max(start, earliest);
     }
 
-    /** What etcd cannot give is only missing if the store has not got it meanwhile, as it does when another node takes over the recording. */
-    private void listFromEtcd(KeySpace etcd, long recorded, Store store) throws IOException {
-        long present = etcd.revision();
-        long after = present - recorded > MOST_REVISIONS_FROM_ETCD ? store.listAfter(recorded) : recorded;
-        long listed = Math.max(after, present - MOST_REVISIONS_FROM_ETCD);
-        if (listed > after) {
-            note("changes up to revision " + listed + " are missing here: reading more from etcd would slow it down");
-        }
-        while (listed < present) {
-            try {
-                readAfter(listed, present, etcd);
-                listed = present;
-            } catch (Watch.Compacted e) {
-                listed = store.listAfter(listed);
-                if (listed < e.revision()) {
-                    note("changes are missing here: " + e.getMessage());
-                    listed = e.revision();
-                }
-            }
-        }
-    }
-
-    /** Begins one revision early: if the first one is where etcd has compacted, some versions leave out its deletions. */
-    private void readAfter(long revision, long last, KeySpace etcd) throws IOException {
-        etcd.readChanges(revision, last, change -> {
-            if (change.revision() > revision) {
-                add(change, Optional.empty());
-            }
-        });
-    }
-
     private void add(KeyChange change, Optional<Instant> at) {
+        listener.seen(change, at);
         Key key = Key.of(change.key().toArrayUnsafe());
         if (!selection.contains(key)) {
             foundLongerKey = foundLongerKey

@@ -3,6 +3,7 @@ package io.etcdaws.backup.undo;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.backup.rules.undo.SnapshotChoice;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -29,18 +30,18 @@ import org.apache.pekko.util.ByteString;
  *
  * @param source where they were read, for people
  */
-record Past(PastKeys keys, String source) {
+public record Past(PastKeys keys, String source) {
     /** Reads etcd's own history, or else the backup. */
-    record Reader(
+    public record Reader(
             KeySpace etcd,
             Optional<ClusterBackup> backup,
-            Selection selection,
+            KeySet selection,
             Scratch scratch,
             Consumer<String> progress) {
-        Past read(long revision) throws IOException, CommandFailed {
+        public Past read(long revision) throws IOException, CommandFailed {
             try {
                 PastKeys keys = new PastKeys(selection, scratch);
-                readRanges(etcd, selection, revision, keys::add);
+                readRanges(etcd, selection.ranges(), revision, keys::add);
                 return new Past(keys, "etcd's own history");
             } catch (KeySpace.Compacted e) {
                 if (backup.isEmpty()) {
@@ -123,10 +124,10 @@ record Past(PastKeys keys, String source) {
         }
     }
 
-    /** Passes on the selected keys in their order, and perhaps others between them. */
-    static void readRanges(KeySpace etcd, Selection selection, long revision, Watch.Listener listener)
+    /** Passes on the keys of each range in their order. */
+    public static void readRanges(KeySpace etcd, List<Selection.Range> ranges, long revision, Watch.Listener listener)
             throws IOException {
-        for (Selection.Range range : selection.ranges()) {
+        for (Selection.Range range : ranges) {
             etcd.read(
                     ByteString.fromArrayUnsafe(range.first().toBytes()),
                     ByteString.fromArrayUnsafe(range.end().toBytes()),

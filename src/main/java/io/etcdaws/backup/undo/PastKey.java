@@ -9,26 +9,29 @@ import java.nio.ByteBuffer;
 /**
  * A key as it was. Its value is in a file.
  *
+ * @param revision of its last change
  * @param position of the value in that file
  */
-record PastKey(Key key, Treatment.State state, long position, int size) {
-    private static final int FIXED_BYTES = Integer.BYTES + 1 + Long.BYTES + Integer.BYTES;
+public record PastKey(Key key, Treatment.State state, long revision, long position, int size) implements DiskSort.Item {
+    private static final int FIXED_BYTES = Integer.BYTES + 1 + 2 * Long.BYTES + Integer.BYTES;
 
     static PastKey absent(Key key) {
-        return new PastKey(key, Treatment.State.ABSENT, 0, 0);
+        return new PastKey(key, Treatment.State.ABSENT, 0, 0, 0);
     }
 
-    boolean exists() {
+    public boolean exists() {
         return state != Treatment.State.ABSENT;
     }
 
     @SuppressWarnings("EnumOrdinal") // Only this process reads it.
-    byte[] toBytes() {
+    @Override
+    public byte[] toBytes() {
         byte[] name = key.toBytes();
         return ByteBuffer.allocate(FIXED_BYTES + name.length)
                 .putInt(name.length)
                 .put(name)
                 .put((byte) state.ordinal())
+                .putLong(revision)
                 .putLong(position)
                 .putInt(size)
                 .array();
@@ -39,6 +42,7 @@ record PastKey(Key key, Treatment.State state, long position, int size) {
         return new PastKey(
                 Key.of(in.readNBytes(in.readInt())),
                 Treatment.State.values()[in.readByte()],
+                in.readLong(),
                 in.readLong(),
                 in.readInt());
     }

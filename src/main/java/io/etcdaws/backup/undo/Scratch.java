@@ -26,7 +26,7 @@ public final class Scratch implements Closeable {
         this.parent = parent;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory.path();
     }
 
@@ -36,7 +36,7 @@ public final class Scratch implements Closeable {
         return buffer;
     }
 
-    void requireSpace(long bytes) throws IOException {
+    public void requireSpace(long bytes) throws IOException {
         long free = Files.getFileStore(parent).getUsableSpace();
         if (free < bytes + SPARE_BYTES) {
             throw new IOException(parent + " has only " + Describe.megabytes(free)

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 
-/** Makes the writes of a difference, many in each transaction, and keeps count. */
+/** Makes the writes of an undo, many in each transaction, and keeps count. */
 public final class Undo {
     /** By default, etcd allows 128 operations and 1.5 MB. */
     private static final int MOST_KEYS = 120;
@@ -60,7 +60,8 @@ public final class Undo {
         flush();
     }
 
-    private void add(KeySpace.Write write) throws IOException {
+    /** The write may wait for others, until {@link #flush}. */
+    public void add(KeySpace.Write write) throws IOException {
         // The key is also in the comparison.
         long bytes =
                 2L * write.key().size() + write.value().map(ByteString::size).orElse(0);
@@ -71,7 +72,7 @@ public final class Undo {
         batchBytes += bytes;
     }
 
-    private void flush() throws IOException {
+    public void flush() throws IOException {
         long before = written;
         if (!batch.isEmpty()) {
             send(batch);

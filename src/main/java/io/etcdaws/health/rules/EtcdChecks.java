@@ -116,12 +116,12 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
                 .max()
                 .orElse(0);
         if (facts.quota().isPresent()
-                && largest > Defragmentation.SHORT * facts.quota().getAsLong()) {
+                && largest > Database.SHORT * facts.quota().getAsLong()) {
             list.fail(
                     "database",
                     "it has " + largest / 1_000_000 + " of at most "
                             + facts.quota().getAsLong() / 1_000_000 + " MB",
-                    "etcd-aws defrag. If that is not enough, see \"The database is nearly full\" in docs/alerts.md");
+                    "etcd-aws defrag. If that is not enough, etcd-aws usage shows what fills it; see \"The database is nearly full\" in docs/alerts.md");
         }
         if (seen.etcdVersions().isEmpty()) {
             list.unknownWithoutEtcd("database");

@@ -31,9 +31,6 @@ public final class Defragmentation {
 
     private static final double FREE_SHARE = 0.45;
 
-    /** How much of the quota may be in use before space gets short. */
-    public static final double SHORT = 0.8;
-
     private static final double FREE_SHARE_IF_SHORT = 0.2;
 
     /** Before these releases a defragmentation can corrupt a member. */
@@ -125,7 +122,7 @@ public final class Defragmentation {
     }
 
     private static boolean isShort(long bytes, OptionalLong quota) {
-        return quota.isPresent() && bytes > SHORT * quota.getAsLong();
+        return quota.isPresent() && bytes > Database.SHORT * quota.getAsLong();
     }
 
     private MaintenanceStep next(BiPredicate<Member, Database> due) {

@@ -313,7 +313,7 @@ public final class Conditions {
             add(
                     Kind.NO_SPACE,
                     "etcd refuses writes, because its database has reached its quota",
-                    "delete keys that are no longer needed, and then the history of all keys: etcdctl compact $(etcdctl endpoint"
+                    "etcd-aws usage shows what fills it. Delete keys that are no longer needed, and then the history of all keys: etcdctl compact $(etcdctl endpoint"
                             + " status -w fields | awk '/\"Revision\"/ { print $3 }'). Periodic mode then defragments the databases, and"
                             + " etcd accepts writes again. Or raise etcd's --quota-backend-bytes on all members");
         }

@@ -12,6 +12,9 @@ public record Database(long size, long inUse, boolean noSpace, boolean corrupt) 
     /** What etcd's v2 API reports. */
     public static final Database UNKNOWN = new Database(0, 0, false, false);
 
+    /** How much of the quota may be in use before space gets short. */
+    public static final double SHORT = 0.8;
+
     /** The space that a defragmentation reclaims. */
     public long free() {
         return size - inUse;

@@ -10,13 +10,16 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Function;
 
 /** Reads etcd's database, a bbolt file, without etcd. It reads only the pages that it needs. */
 public final class DatabaseFile implements Closeable {
     public static final String IN_DATA_DIRECTORY = "member/snap/db";
 
+    private static final long META_PAGES = 2;
     private static final int PAGE_HEADER_BYTES = 16;
     private static final int ELEMENT_BYTES = 16;
     private static final int BRANCH = 1;
@@ -42,6 +45,7 @@ public final class DatabaseFile implements Closeable {
     private final Path file;
     private final FileChannel channel;
     private final Bbolt.Meta meta;
+    private long bytesRead;
 
     public DatabaseFile(Path file) throws IOException {
         this.file = file;
@@ -135,12 +139,30 @@ public final class DatabaseFile implements Closeable {
 
     private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
         ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
+        visitBuckets(backwards, name -> Optional.of(visitor).filter(any -> name.equals(wanted)));
+    }
+
+    /** The bytes of all pages, including the free ones. */
+    public long size() {
+        return meta.pages() * meta.pageBytes();
+    }
+
+    /** Reads all pages that are in use, and returns their bytes. It visits one whole bucket on the way, which saves a second pass. */
+    public long bytesInUse(String bucket, Visitor visitor) throws IOException {
+        ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
+        long before = bytesRead;
+        visitBuckets(false, name -> Optional.of(name.equals(wanted) ? visitor : (key, value) -> true));
+        return META_PAGES * meta.pageBytes() + bytesRead - before;
+    }
+
+    private void visitBuckets(boolean backwards, Function<ByteBuffer, Optional<Visitor>> visitorOf) throws IOException {
         try {
             walk(page(meta.root()), false, 0, (name, value) -> {
-                if (name.equals(wanted)) {
+                Optional<Visitor> visitor = visitorOf.apply(name);
+                if (visitor.isPresent()) {
                     long top = value.order(ByteOrder.LITTLE_ENDIAN).getLong(0);
                     ByteBuffer inline = value.slice(BUCKET_HEADER_BYTES, value.limit() - BUCKET_HEADER_BYTES);
-                    walk(top == 0 ? inline : page(top), backwards, 0, visitor);
+                    walk(top == 0 ? inline : page(top), backwards, 0, visitor.get());
                 }
                 return true;
             });
@@ -184,6 +206,7 @@ public final class DatabaseFile implements Closeable {
         if (start + bytes > channel.size() || bytes > Integer.MAX_VALUE) {
             throw damaged(file);
         }
+        bytesRead += bytes;
         if (bytes == meta.pageBytes()) {
             return page;
         }

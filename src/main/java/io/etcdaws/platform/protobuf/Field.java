@@ -48,6 +48,7 @@ public final class Field {
     public static final int ALARM_REQUEST_MEMBER_ID = 2;
     public static final int ALARM_REQUEST_ALARM = 3;
     public static final int ALARM_MEMBER_MEMBER_ID = 1;
+    public static final int ALARM_MEMBER_ALARM = 2;
 
     // leasepb/lease.proto
     public static final int LEASE_TTL = 2;

@@ -7,6 +7,7 @@ import io.etcdaws.backup.commands.PruneCommand;
 import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.commands.SaveCommand;
 import io.etcdaws.backup.commands.UndoCommand;
+import io.etcdaws.backup.commands.UsageCommand;
 import io.etcdaws.backup.commands.VerifyCommand;
 import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.PeriodicStatus;
@@ -51,6 +52,7 @@ public final class Commands {
                                 new DoctorCommand(),
                                 new PlanCommand(),
                                 new HistoryCommand(),
+                                new UsageCommand(),
                                 new EndpointsCommand(),
                                 new DataIdCommand())),
                 new Topic("Back up and restore", forBackups()),

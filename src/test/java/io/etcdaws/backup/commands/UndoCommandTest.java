@@ -22,6 +22,12 @@ final class UndoCommandTest {
                 "undo 'a\\n' --revision 2 | KEY: a backslash must begin a byte",
                 "undo key | either --at or --revision",
                 "undo key --at now --revision 2 | either --at or --revision",
+                "undo --namespace '*' | is not the name of a namespace",
+                "undo --namespace '' | is not the name of a namespace",
+                "history --namespace shop --except /a | cannot be combined",
+                "undo key --namespace shop | cannot be combined",
+                "undo --namespace shop --values | shows no values",
+                "undo --namespace shop --at now --revision 2 | either --at or --revision",
                 "undo key --revision 0 | '0' is not a revision",
                 "undo key --at 2200-01-01T00:00:00Z | future"
             })

@@ -21,12 +21,12 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.function.Executable;
 
 /** Keys with their history in memory, and etcd's limit on a transaction. */
-final class FakeKeys implements KeySpace {
-    final List<KeyChange> changes = new ArrayList<>();
-    long compacted;
+public final class FakeKeys implements KeySpace {
+    public final List<KeyChange> changes = new ArrayList<>();
+    public long compacted;
     Executable beforeWatch = () -> {};
     int mostOperations = 128;
-    int transactionsUntilFailure = Integer.MAX_VALUE;
+    public int transactionsUntilFailure = Integer.MAX_VALUE;
 
     private final Map<ByteString, KeyChange> present = new HashMap<>();
     private long revision = 1;
@@ -42,17 +42,17 @@ final class FakeKeys implements KeySpace {
         present.compute(key, (any, before) -> value.isPresent() ? change : null);
     }
 
-    void put(String key, String value) {
+    public void put(String key, String value) {
         revision++;
         add(ByteString.fromString(key), Optional.of(ByteString.fromString(value)));
     }
 
-    void delete(String key) {
+    public void delete(String key) {
         revision++;
         add(ByteString.fromString(key), Optional.empty());
     }
 
-    Map<String, String> values() {
+    public Map<String, String> values() {
         return present.values().stream()
                 .collect(Collectors.toMap(
                         it -> it.key().utf8String(), it -> it.value().utf8String()));

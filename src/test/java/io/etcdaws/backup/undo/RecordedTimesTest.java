@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.changes.ChangeWriter;
+import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.undo.HistoryEntry;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.rules.undo.Selection;
@@ -120,7 +122,8 @@ class RecordedTimesTest {
                 told.add("(" + text.replace("file://" + store, "").replaceAll("/\\S+", "FILE") + ")");
             }
         };
-        new History(selection, false, listener).list(Optional.of(backup), Optional.of(etcd), timeOf(since), scratch);
+        new History(selection, false, listener)
+                .list(Optional.of(backup), Optional.of(etcd), Optional.of(timeOf(since)), scratch);
         return told.toString();
     }
 
@@ -269,5 +272,27 @@ class RecordedTimesTest {
         String told = history(new Selection(Optional.of(Key.parse(key)), List.of(), List.of()), 0);
 
         assertEquals(suggested, told.contains("use --prefix"), told);
+    }
+
+    @Test
+    void findsAnOldDeletionOfANamespaceButNotAcrossAGap() throws Exception {
+        Namespace shop = new Namespace("shop");
+        etcd.put("/registry/namespaces/shop", "{\"metadata\":{\"uid\":\"1\"}}");
+        etcd.delete("/registry/namespaces/shop");
+        IntStream.rangeClosed(15, 25_000).forEach(any -> etcd.put("/other", ""));
+        save(3, 24_990);
+        Past.Reader sources = new Past.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
+        assertEquals(
+                13,
+                NamespaceDifference.find(shop, Optional.empty(), sources).past().revision());
+
+        saveGap(24_991, 24_995);
+        save(24_996, 25_000);
+        String refusal = String.valueOf(
+                assertThrows(CommandFailed.class, () -> NamespaceDifference.find(shop, Optional.empty(), sources))
+                        .getMessage());
+        assertTrue(
+                refusal.contains("may not be the last one") && refusal.endsWith("--namespace shop --revision 13"),
+                refusal);
     }
 }

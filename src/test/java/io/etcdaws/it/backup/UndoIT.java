@@ -11,6 +11,7 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.Certificates;
 import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
@@ -177,7 +178,8 @@ class UndoIT extends WholeProgramTest {
         requireLogin(node);
 
         String history = run(node, "history --prefix /a/").succeeded();
-        assertSays(history, "(there are no times, because", "--since has no effect", "revision 103  deleted 101 keys");
+        assertSays(history, "(there are no times, because", "revision 103  deleted 101 keys");
+        assertFalse(history.contains("--since"), history);
         assertSays(
                 run(node, lastCommandIn(history) + " --yes").succeeded(), "etcd's own history", "Put back 101 keys.");
         assertTrue(good.equals(etcdctl(node, "get --prefix /a/ --user root:secret")), "the keys differ");
@@ -232,6 +234,25 @@ class UndoIT extends WholeProgramTest {
     }
 
     @Test
+    void theAdviceUndoesADeletionOfManyRevisionsAndNothingElse() {
+        LabNode node = groupOf(1).serving().node(0);
+        IntStream.range(0, 12).forEach(key -> put(node, "/a/" + key, "good"));
+        Stream.of("/a/counter", "/b").forEach(key -> put(node, key, "end"));
+        String expected = etcdctl(node, "get --prefix /");
+        Stream.of("/a/counter", "/b").forEach(key -> put(node, key, "start"));
+        for (int key = 0; key < 12; key++) {
+            new KeyClient(node).call("kv/deleterange", KeyClient.range("/a/" + key, ""));
+            Stream.of("/a/counter", "/b").forEach(other -> put(node, other, "end"));
+        }
+
+        String history = run(node, "history --prefix /").succeeded();
+
+        assertSays(history, "Revisions 18 to 51 are one deletion of 12 keys.");
+        assertSays(run(node, lastCommandIn(history) + " --yes").succeeded(), "Put back 12 keys.");
+        assertEquals(expected, etcdctl(node, "get --prefix /"));
+    }
+
+    @Test
     void explainsWhyItCannotGoBack() {
         LabNode node = groupOf(1).serving().node(0);
         Stream.of("1", "2", "3").forEach(value -> put(node, "key", value));
@@ -248,6 +269,7 @@ class UndoIT extends WholeProgramTest {
         node.with(
                 "ETCD_AWS_SNAPSHOT_LOCATION", directory.resolve("store").toUri().toString());
         run(node, "snapshot save").succeeded();
+        assertSays(run(node, "history key --since 5h").succeeded(), "--since has no effect");
         assertEnds(7, "the backup does not have it: the oldest snapshot", run(node, "undo key --revision 2"));
     }
 }

@@ -26,12 +26,12 @@ public record Key(String bytes) implements Comparable<Key> {
         return bytes.getBytes(ISO_8859_1);
     }
 
-    boolean startsWith(Key prefix) {
+    public boolean startsWith(Key prefix) {
         return bytes.startsWith(prefix.bytes);
     }
 
     /** The beginning that both have. */
-    Key sharedWith(Key other) {
+    public Key sharedWith(Key other) {
         int length = 0;
         while (length < Math.min(bytes.length(), other.bytes.length())
                 && bytes.charAt(length) == other.bytes.charAt(length)) {

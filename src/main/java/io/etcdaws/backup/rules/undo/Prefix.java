@@ -24,7 +24,11 @@ public record Prefix(List<Key> parts, Pattern pattern) {
         return new Prefix(parts, Pattern.compile(pattern));
     }
 
-    boolean matches(Key key) {
+    public static Prefix of(Key beginning) {
+        return parse(beginning.bytes().isEmpty() ? "*" : beginning.toString());
+    }
+
+    public boolean matches(Key key) {
         return pattern.matcher(key.bytes()).lookingAt();
     }
 

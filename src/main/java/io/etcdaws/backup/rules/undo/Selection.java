@@ -8,15 +8,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The keys that a command line names: one key, and those with one of the prefixes but none of the exceptions. */
-public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> exceptions) {
+public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> exceptions) implements KeySet {
     /** As the first key of a range and as its end, it means that there is no limit. */
     private static final Key OPEN = new Key("\0");
 
     private static final char HIGHEST_BYTE = 0xff;
 
     /** As etcd takes it: the end is not included. */
-    public record Range(Key first, Key end) {}
+    public record Range(Key first, Key end) {
+        public static Range ofPrefix(Key prefix) {
+            return new Range(prefix.bytes().isEmpty() ? OPEN : prefix, endOf(prefix));
+        }
 
+        public static Range ofKey(Key key) {
+            return new Range(key, new Key(key.bytes() + "\0"));
+        }
+    }
+
+    @Override
     public boolean contains(Key other) {
         return !other.bytes().isEmpty()
                 && (key.filter(other::equals).isPresent() || (matches(prefixes, other) && !matches(exceptions, other)));
@@ -26,15 +35,15 @@ public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> e
         return any.stream().anyMatch(prefix -> prefix.matches(other));
     }
 
-    /** They have all selected keys, and perhaps others. They are sorted, and do not overlap. */
+    @Override
     public List<Range> ranges() {
         List<Key> all = prefixes.stream().map(Prefix::beginning).distinct().toList();
         Stream<Range> ofPrefixes = all.stream()
                 .filter(it -> all.stream().noneMatch(other -> !other.equals(it) && it.startsWith(other)))
-                .map(it -> new Range(it.bytes().isEmpty() ? OPEN : it, endOf(it)));
+                .map(Range::ofPrefix);
         Stream<Range> ofKey = key.stream()
                 .filter(it -> all.stream().noneMatch(it::startsWith))
-                .map(it -> new Range(it, new Key(it.bytes() + "\0")));
+                .map(Range::ofKey);
         return Stream.concat(ofPrefixes, ofKey)
                 .sorted(Comparator.comparing(Range::first))
                 .toList();
@@ -43,7 +52,7 @@ public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> e
     /** What may have been meant, if only a key is named. */
     public Optional<Selection> keyAsPrefix() {
         return key.filter(any -> prefixes.isEmpty())
-                .map(it -> new Selection(Optional.empty(), List.of(Prefix.parse(it.toString())), List.of()));
+                .map(it -> new Selection(Optional.empty(), List.of(Prefix.of(it)), List.of()));
     }
 
     private static Key endOf(Key prefix) {

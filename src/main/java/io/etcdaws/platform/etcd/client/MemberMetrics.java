@@ -44,6 +44,13 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return quota > 0 ? OptionalLong.of((long) quota) : OptionalLong.empty();
     }
 
+    /** Empty if the member has not compacted since its start, or does not report it. */
+    public Optional<Instant> lastCompaction() {
+        return Optional.ofNullable(values.get("etcd_debugging_mvcc_db_compaction_last"))
+                .filter(seconds -> seconds > 0)
+                .map(seconds -> Instant.ofEpochSecond(seconds.longValue()));
+    }
+
     /** Counts the changes of users and roles. */
     long authRevision() {
         return values.getOrDefault("etcd_debugging_auth_revision", 0.0).longValue();

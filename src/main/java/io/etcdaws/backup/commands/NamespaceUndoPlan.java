@@ -1,0 +1,184 @@
+package io.etcdaws.backup.commands;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.backup.namespace.NamespaceDifference;
+import io.etcdaws.backup.namespace.NamespaceUndo;
+import io.etcdaws.backup.namespace.PastNamespace;
+import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.NamespacePlan;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
+import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.backup.rules.undo.Escapes;
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.Json;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The undo of a namespace. It prints kinds and names, but no values. */
+record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implements UndoPlan {
+    private static final int MOST_IN_TEXT = 20;
+    private static final int MOST_IN_JSON = 1000;
+
+    /** Objects that stay away for one reason. */
+    private record Omitted(String reason, String explanation, Map<String, Long> kinds, List<String> objects) {}
+
+    @Override
+    public Report describe() {
+        PastNamespace past = difference.past();
+        NamespacePlan plan = difference.plan();
+        List<String> lines = new ArrayList<>();
+        lines.add("Back to revision " + past.revision() + " of " + past.namespace() + ", read from " + past.source()
+                + ".");
+        Map<String, Long> kinds = byKind(plan.missing().stream().map(KubeObject::key));
+        lines.add(
+                kinds.isEmpty() ? "There is no object to bring back." : "Bring back " + objects(plan.missing()) + ":");
+        listKinds(kinds, lines);
+        List<Omitted> omitted = new ArrayList<>();
+        plan.omissions().stream()
+                .collect(Collectors.groupingBy(NamespacePlan.Omission::obstacle, TreeMap::new, Collectors.toList()))
+                .forEach((obstacle, all) -> omitted.add(listOmitted(obstacle, all, lines)));
+        if (!plan.existing().isEmpty()) {
+            lines.add("Keep " + objects(plan.existing()) + " that the namespace has already.");
+        }
+        List<String> changed =
+                difference.changed().stream().map(it -> it.key().quoted()).toList();
+        if (!changed.isEmpty()) {
+            lines.add(
+                    "These have changed since, and are not reverted. For one of them, use etcd-aws undo KEY --revision "
+                            + past.revision() + ":");
+            list(changed, lines);
+        }
+        plan.warnings().forEach(it -> lines.add("Warning: " + it));
+
+        JsonObject json = new JsonObject();
+        json.addProperty("namespace", past.namespace().name());
+        json.addProperty("revision", past.revision());
+        json.addProperty("source", past.source());
+        json.add("kinds", Json.tree(kinds));
+        json.add("staysAway", Json.tree(omitted));
+        json.addProperty("existing", plan.existing().size());
+        json.add("notReverted", Json.tree(forJson(difference.changed())));
+        json.add("warnings", Json.tree(plan.warnings()));
+        return Report.of(lines, json);
+    }
+
+    private static Omitted listOmitted(Obstacle obstacle, List<NamespacePlan.Omission> all, List<String> lines) {
+        Map<String, Long> kinds = byKind(all.stream().map(NamespacePlan.Omission::key));
+        List<String> names = all.stream()
+                .map(it -> it.key() + (it.detail().isEmpty() ? "" : " (" + it.detail() + ")"))
+                .toList();
+        lines.add("These stay away, because " + obstacle.explanation() + ":");
+        if (obstacle == Obstacle.EXPIRES || obstacle == Obstacle.REPLACED_BY_CONTROLLER) {
+            listKinds(kinds, lines);
+        } else {
+            list(names, lines);
+        }
+        return new Omitted(Describe.name(obstacle), obstacle.explanation(), kinds, forJson(names));
+    }
+
+    private static Map<String, Long> byKind(Stream<ObjectKey> keys) {
+        return keys.collect(Collectors.groupingBy(ObjectKey::kind, TreeMap::new, Collectors.counting()));
+    }
+
+    private static void listKinds(Map<String, Long> kinds, List<String> lines) {
+        kinds.forEach((kind, count) -> lines.add(String.format(Locale.ROOT, "%7d %s", count, kind)));
+    }
+
+    private static void list(List<?> names, List<String> lines) {
+        names.stream().limit(MOST_IN_TEXT).forEach(it -> lines.add("  " + it));
+        if (names.size() > MOST_IN_TEXT) {
+            lines.add("  and " + (names.size() - MOST_IN_TEXT) + " more");
+        }
+    }
+
+    private static List<String> forJson(List<?> names) {
+        return names.stream()
+                .limit(MOST_IN_JSON)
+                .map(it -> Escapes.inAscii(it.toString()))
+                .toList();
+    }
+
+    private static String objects(List<?> all) {
+        return Describe.count(all.size(), "object");
+    }
+
+    @Override
+    public Optional<String> question() {
+        return Optional.of(difference.plan().missing())
+                .filter(it -> !it.isEmpty())
+                .map(it -> "Bring back " + objects(it) + "?");
+    }
+
+    @Override
+    public String lastWords() {
+        return "Interrupted. Some objects may be back already. To go on, run: " + again();
+    }
+
+    @Override
+    public Report apply(Consumer<String> progress) throws CommandFailed {
+        try {
+            return result(new NamespaceUndo(difference, etcd, progress, Threads::sleep).apply());
+        } catch (EtcdException e) {
+            throw stopped(ExitCode.ETCD_REFUSED, e);
+        } catch (IOException e) {
+            throw stopped(ExitCode.of(e), e);
+        }
+    }
+
+    private CommandFailed stopped(ExitCode code, Exception why) {
+        return new CommandFailed(code, "stopped before the end: " + why.getMessage() + ". To go on, run: " + again());
+    }
+
+    private Report result(List<ObjectKey> lost) {
+        NamespacePlan plan = difference.plan();
+        JsonObject json = describe().json().getAsJsonObject();
+        json.add("didNotStay", Json.tree(forJson(lost)));
+        List<String> lines = new ArrayList<>();
+        if (!lost.isEmpty()) {
+            lines.add("These were deleted or replaced again, or are too large for etcd:");
+            list(lost, lines);
+            return Report.of(lines, json)
+                    .failing(
+                            ExitCode.REFUSED,
+                            objects(lost)
+                                    + " did not stay. Restart kube-controller-manager, whose garbage collector remembers deleted owners. Then run: "
+                                    + again());
+        }
+        lines.add("Brought back " + objects(plan.missing()) + ". All have stayed."
+                + (difference.changed().isEmpty()
+                        ? ""
+                        : " Did not revert "
+                                + Describe.count(difference.changed().size(), "changed object") + "."));
+        plan.warnings().forEach(it -> lines.add("Warning: " + it));
+        List<NamespacePlan.Omission> needed = plan.omissions().stream()
+                .filter(it -> it.obstacle().needsOperator())
+                .toList();
+        Report report = Report.of(lines, json);
+        return needed.isEmpty()
+                ? report
+                : report.failing(
+                        ExitCode.REFUSED,
+                        difference.past().namespace() + " still lacks " + objects(needed) + ", such as "
+                                + needed.get(0).key() + ". The plan says what is in the way. When that is solved, run: "
+                                + again());
+    }
+
+    /** With the revision, because "10 minutes ago" is another moment by then. */
+    private String again() {
+        return difference.past().namespace().undoCommand(difference.past().revision());
+    }
+}

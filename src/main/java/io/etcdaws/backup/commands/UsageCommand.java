@@ -1,0 +1,80 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.Prefix;
+import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.usage.Contents;
+import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.backup.usage.DatabaseCopy;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Query;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Shows what fills the database. */
+public final class UsageCommand implements Query {
+    @Override
+    public Usage usage() {
+        return Usage.of("usage", "Show what fills etcd's database, and which step would help.")
+                .withDetails(
+                        "It reads a snapshot of one member, or the backup if no member answers. It needs room for that in /var/tmp, and prints no value.")
+                .withOptions(KeyOptions.PREFIX, BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
+                .withExample("usage", "Show the largest prefixes, and the keys that are written most often.")
+                .withExample("usage --prefix /registry/secrets/", "Look closer at some keys.")
+                .withExample(
+                        "usage --from s3://my-bucket/etcd/production", "Read the newest snapshot, on any machine.");
+    }
+
+    @Override
+    public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+        BackupAccess stored = BackupAccess.of(session);
+        if (!session.invocation().has(BackupAccess.FROM)
+                && !session.invocation().has(BackupAccess.AS_OF)) {
+            Observation seen = stored.observe();
+            Scratch scratch = KeySources.scratch(session);
+            Optional<DatabaseCopy> copy = DatabaseCopy.ofMember(ClusterAccess.of(session), seen, scratch);
+            Optional<Backup> backup = stored.snapshots(seen).map(Backup::new);
+            if (copy.isPresent()) {
+                return report(copy.get(), backup, scratch, session.invocation());
+            }
+            if (backup.isEmpty()) {
+                throw new CommandFailed(
+                        ExitCode.REFUSED,
+                        "no member answers: " + String.join("; ", Describe.peers(seen))
+                                + ". To read a backup, add --from s3://bucket/prefix/GROUP");
+            }
+            session.say("No member answers, so this is the newest snapshot.");
+        }
+        return new AsOfAdvice(session).around(UsageCommand::readBackup);
+    }
+
+    private static Report readBackup(Session session) throws CommandFailed, IOException {
+        Backup backup = BackupAccess.of(session).open().backup();
+        Scratch scratch = KeySources.scratch(session);
+        return report(DatabaseCopy.ofBackup(backup, scratch), Optional.of(backup), scratch, session.invocation());
+    }
+
+    private static Report report(DatabaseCopy copy, Optional<Backup> backup, Scratch scratch, Invocation invocation)
+            throws IOException {
+        List<Prefix> prefixes = KeyOptions.all(KeyOptions.PREFIX, invocation);
+        Optional<KeySet> selection = prefixes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Selection(Optional.empty(), prefixes, List.of()));
+        Contents contents = copy.count(selection, scratch);
+        return new UsageReport(copy, contents, copy.historySince(contents.compacted(), backup)).report();
+    }
+}

@@ -1,0 +1,192 @@
+package io.etcdaws.backup.commands;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.backup.rules.undo.Escapes;
+import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.usage.Amount;
+import io.etcdaws.backup.rules.usage.Contents;
+import io.etcdaws.backup.rules.usage.Ranking;
+import io.etcdaws.backup.rules.usage.Remedy;
+import io.etcdaws.backup.usage.DatabaseCopy;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.platform.Json;
+import io.etcdaws.platform.cli.Report;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What {@code usage} prints.
+ *
+ * @param historySince a time from which on no revision is compacted
+ */
+record UsageReport(DatabaseCopy copy, Contents contents, Optional<Instant> historySince) {
+    /** With the retention that {@code setup} chooses, etcd keeps up to two hours. */
+    private static final Duration LONGEST_USUAL_HISTORY = Duration.ofHours(3);
+
+    private static final int LONGEST_KEY = 120;
+    private static final String TO_COMPACT =
+            "etcdctl compact $(etcdctl endpoint status -w fields | awk '/\"Revision\"/ { print $3; exit }') --physical";
+
+    Report report() {
+        List<String> lines = new ArrayList<>();
+        addSplit(lines);
+        addLargest(lines);
+        addBusiest(lines);
+        lines.add("");
+        compactionWarning().ifPresent(lines::add);
+        lines.add(advice());
+        return Report.of(lines, json());
+    }
+
+    private void addSplit(List<String> lines) {
+        Database database = contents.database();
+        Amount all = contents.all();
+        lines.add("Revision " + contents.revision() + ", read from " + copy.source() + "."
+                + (database.noSpace() ? " The database is full, so etcd refuses writes." : ""));
+        lines.add(part("current values", size(all.currentBytes()), UndoReport.keys(all.keys())));
+        lines.add(part("old revisions", size(all.oldBytes()), (all.revisions() - all.keys()) + " of them"));
+        lines.add(part("overhead", size(contents.overhead()), "etcd's own records, and partly filled pages"));
+        lines.add(part("free space", size(database.free()), ""));
+        lines.add(part("database", size(database.size()), ""));
+        long limit = Remedy.limit(database, copy.quota());
+        lines.add(
+                copy.quota().isPresent()
+                        ? part("quota", size(limit), 100 * database.size() / limit + " % used")
+                        : part("quota", "unknown", "the advice assumes " + size(limit)));
+    }
+
+    private void addLargest(List<String> lines) {
+        BiConsumer<Amount, String> add = (amount, name) -> lines.add(
+                columns(amount.keys(), size(amount.currentBytes()), size(amount.oldBytes()), amount.revisions())
+                        + name);
+        Ranking.Result selected = contents.selected();
+        lines.add("");
+        lines.add(columns("keys", "current", "old", "revisions") + "largest prefixes");
+        if (selected.largest().stream().noneMatch(it -> it.amount().equals(selected.total()))) {
+            add.accept(selected.total(), "(total)");
+        }
+        selected.largest().forEach(it -> add.accept(it.amount(), shown(it.name())));
+    }
+
+    private void addBusiest(List<String> lines) {
+        if (!contents.selected().busiest().isEmpty()) {
+            lines.add("");
+            lines.add(columns("revisions", "all writes") + "keys that are written most often");
+            contents.selected()
+                    .busiest()
+                    .forEach(it -> lines.add(
+                            columns(it.revisions(), it.version() == 0 ? "deleted" : Long.toString(it.version()))
+                                    + shown(it.key())));
+        }
+    }
+
+    private Optional<String> compactionWarning() {
+        String fix = "Set ETCD_AUTO_COMPACTION_RETENTION; see \"The database is nearly full\" in docs/alerts.md.";
+        if (contents.compacted() == 0) {
+            return Optional.of("Nothing compacts this cluster, unless it is new: it has never been compacted.\n" + fix);
+        }
+        return historySince
+                .filter(since -> contents.all().oldBytes() > 0
+                        && since.plus(LONGEST_USUAL_HISTORY).isBefore(copy.takenAt()))
+                .map(since ->
+                        "Nothing compacts this cluster, unless its retention is that long: it has all revisions since "
+                                + since.truncatedTo(ChronoUnit.SECONDS) + ".\n" + fix);
+    }
+
+    private String advice() {
+        long limit = Remedy.limit(contents.database(), copy.quota());
+        String reclaim = "\n  " + TO_COMPACT + "\n  etcd-aws defrag";
+        return switch (Remedy.of(contents, copy.quota())) {
+            case NONE -> "The database has enough room.";
+            case DEFRAGMENT ->
+                "Next step: defragment, which returns the free space and ends a quota alarm.\n  etcd-aws defrag";
+            case COMPACT -> "Next step: compact, which deletes the old revisions. Then defragment." + reclaim;
+            case DELETE ->
+                "Next step: delete keys that you do not need"
+                        + (limit < Remedy.LARGEST_QUOTA ? ", or else raise the quota." : ".")
+                        + contents.dominant()
+                                .map(it -> " Most of the data is in " + shown(it.name()))
+                                .orElse("") + "\nAfter the deletion, compact and defragment:" + reclaim;
+            case RAISE_QUOTA ->
+                "Next step: raise the quota, unless you can delete keys. With the templates, change DatabaseQuota. Otherwise, on one node after another:"
+                        + "\n  etcd-aws setup --again --etcd-set ETCD_QUOTA_BACKEND_BYTES="
+                        + Math.min(2 * Math.max(limit, contents.database().size()), Remedy.LARGEST_QUOTA)
+                        + "\n  systemctl restart etcd";
+        };
+    }
+
+    private JsonObject json() {
+        JsonObject json = json(contents.all());
+        json.addProperty("overheadBytes", contents.overhead());
+        json.addProperty("freeBytes", contents.database().free());
+        json.addProperty("databaseBytes", contents.database().size());
+        copy.quota().ifPresent(it -> json.addProperty("quotaBytes", it));
+        json.addProperty("full", contents.database().noSpace());
+        json.addProperty("source", copy.source());
+        json.addProperty("revision", contents.revision());
+        json.addProperty("compactedRevision", contents.compacted());
+        json.add("selected", json(contents.selected().total()));
+        json.add(
+                "largest",
+                Json.tree(contents.selected().largest().stream()
+                        .map(UsageReport::json)
+                        .toList()));
+        json.add(
+                "mostWritten",
+                Json.tree(contents.selected().busiest().stream()
+                        .map(UsageReport::json)
+                        .toList()));
+        compactionWarning().ifPresent(it -> json.addProperty("compactionWarning", it));
+        json.addProperty("step", Describe.name(Remedy.of(contents, copy.quota())));
+        json.addProperty("advice", advice());
+        return json;
+    }
+
+    private static JsonObject json(Amount amount) {
+        return Json.tree(amount).getAsJsonObject();
+    }
+
+    private static JsonObject json(Ranking.Share share) {
+        JsonObject json = json(share.amount());
+        json.addProperty(
+                share.isKey() ? "key" : "prefix", Escapes.inAscii(share.name().toString()));
+        return json;
+    }
+
+    private static JsonObject json(Ranking.BusyKey key) {
+        JsonObject json = new JsonObject();
+        json.addProperty("key", Escapes.inAscii(key.key().toString()));
+        json.addProperty("revisions", key.revisions());
+        json.addProperty("version", key.version());
+        return json;
+    }
+
+    private static String shown(Key key) {
+        return key.bytes().length() > LONGEST_KEY
+                ? new Key(key.bytes().substring(0, LONGEST_KEY)).quoted() + "..."
+                : key.quoted();
+    }
+
+    private static String size(long bytes) {
+        if (bytes >= 10_000_000) {
+            return Describe.megabytes(bytes);
+        }
+        return bytes >= 10_000 ? bytes / 1000 + " kB" : bytes + " B";
+    }
+
+    private static String part(String name, String size, String remark) {
+        return "  %-15s%9s  %s".formatted(name, size, remark).stripTrailing();
+    }
+
+    private static String columns(Object... cells) {
+        return Stream.of(cells).map(cell -> "%10s ".formatted(cell)).collect(Collectors.joining()) + " ";
+    }
+}

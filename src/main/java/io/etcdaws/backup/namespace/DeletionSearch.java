@@ -1,0 +1,129 @@
+package io.etcdaws.backup.namespace;
+
+import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.namespace.CollectorBacklog;
+import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
+import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.undo.ChangeLog;
+import io.etcdaws.backup.undo.Past;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.etcd.KeyChange;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Searches the changes for the last deletion of a namespace. It reads the newest ones first, because a day of them is long. */
+record DeletionSearch(Namespace namespace, Past.Reader sources) {
+    private static final long WINDOW_REVISIONS = ChangeLog.MOST_REVISIONS_FROM_ETCD;
+
+    /**
+     * The last deletion that the changes show.
+     *
+     * @param firstStep the revision of its earliest step that was read
+     * @param laterGap why a later deletion may be unknown
+     */
+    record Found(long firstStep, Optional<String> laterGap) {}
+
+    Found find() throws IOException, CommandFailed {
+        long present = sources.etcd().revision();
+        Optional<ChangeFile> first =
+                sources.backup().isPresent() ? sources.backup().get().changes().first() : Optional.empty();
+        long earliest =
+                first.map(it -> it.first() - 1).orElse(Math.max(ChangeLog.EMPTY_REVISION, present - WINDOW_REVISIONS));
+        long after = Math.max(earliest, present - WINDOW_REVISIONS);
+        Window window = readNewest(after);
+        if (window.gap.isPresent() && first.isPresent()) {
+            // etcd may have compacted changes that the recorder is about to save.
+            RevisionFinder.awaitRecorded(sources.backup().orElseThrow().changes(), present, sources.progress());
+            window = readNewest(after);
+        }
+        Optional<String> gap = window.gap;
+        if (window.firstStep == 0 && after > earliest) {
+            sources.progress().accept("searching older changes for the deletion of " + namespace);
+        }
+        for (; window.firstStep == 0 && after > earliest; after -= WINDOW_REVISIONS) {
+            window = new Window(namespace);
+            log(window).readRecorded(Math.max(earliest, after - WINDOW_REVISIONS), after);
+            gap = gap.isPresent() ? gap : window.gap;
+        }
+        if (window.firstStep == 0) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "found no deletion of " + namespace + " after revision " + earliest
+                            + gap.map(it -> " (" + it + ")").orElse("")
+                            + ". Check the name, or choose a moment with --at or --revision. These commands show revisions: etcd-aws history --namespace "
+                            + namespace.name() + ", and etcd-aws snapshot list");
+        }
+        return new Found(window.firstStep, gap);
+    }
+
+    /** The recent deletions of the namespace's objects. One without a recorded time may have happened just now. */
+    Map<ObjectKey, CollectorBacklog.Removal> recentRemovals(PastNamespace past) throws IOException {
+        return readNewest(Math.max(
+                        past.revision(),
+                        sources.etcd().revision()
+                                - WINDOW_REVISIONS
+                                - past.objects().size()))
+                .removals;
+    }
+
+    private Window readNewest(long after) throws IOException {
+        Window window = new Window(namespace);
+        ChangeLog log = log(window);
+        log.readFromEtcd(sources.etcd(), log.readRecorded(after, Long.MAX_VALUE));
+        return window;
+    }
+
+    private ChangeLog log(Window window) {
+        return new ChangeLog(sources.backup(), sources.scratch(), window);
+    }
+
+    /** Follows the namespace through some revisions. */
+    private static final class Window implements ChangeLog.Listener {
+        private final Namespace namespace;
+        private final Key own;
+        private final Map<ObjectKey, CollectorBacklog.Removal> removals = new HashMap<>();
+        private long firstStep;
+        private boolean terminating;
+        private Optional<String> gap = Optional.empty();
+
+        Window(Namespace namespace) {
+            this.namespace = namespace;
+            this.own = namespace.own().key();
+        }
+
+        @Override
+        public void changed(KeyChange change, Optional<Instant> at) {
+            Key key = Key.of(change.key().toArrayUnsafe());
+            if (change.isDeletion() && namespace.contains(key)) {
+                removals.put(
+                        ObjectKey.of(key).orElseThrow(),
+                        new CollectorBacklog.Removal(
+                                change.revision(),
+                                at.filter(Instant.now()::isAfter).orElseGet(Instant::now)));
+            }
+            if (!key.equals(own)) {
+                return;
+            }
+            boolean marked = ObjectDecoder.decode(change)
+                    .filter(KubeObject::isTerminating)
+                    .isPresent();
+            if (!terminating && (marked || change.isDeletion())) {
+                firstStep = change.revision();
+                gap = Optional.empty();
+            }
+            terminating = marked;
+        }
+
+        @Override
+        public void missing(String why) {
+            gap = Optional.of(why);
+        }
+    }
+}

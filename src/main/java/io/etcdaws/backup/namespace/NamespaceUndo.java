@@ -1,0 +1,130 @@
+package io.etcdaws.backup.namespace;
+
+import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.NamespacePlan;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
+import io.etcdaws.backup.rules.namespace.WriteOrder;
+import io.etcdaws.backup.undo.Past;
+import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.etcd.client.Watch;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.util.ByteString;
+
+/** Writes the missing objects of a namespace, and checks that they stay. */
+public final class NamespaceUndo {
+    private static final Duration WATCH = Duration.ofSeconds(5);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration ALL_PAUSES = Duration.ofSeconds(6);
+
+    /** The garbage collector remembers owners that were missing, so it can delete an object in spite of the right order. */
+    private static final int ATTEMPTS = 4;
+
+    private final PastNamespace past;
+    private final NamespacePlan plan;
+    private final Instant collectorIdleAt;
+    private final KeySpace etcd;
+    private final Consumer<String> progress;
+    private final Consumer<Duration> sleep;
+    private final Undo undo;
+
+    public NamespaceUndo(
+            NamespaceDifference difference, KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
+        this.past = difference.past();
+        this.plan = difference.plan();
+        this.collectorIdleAt = difference.collectorIdleAt();
+        this.etcd = etcd;
+        this.progress = progress;
+        this.sleep = sleep;
+        this.undo = new Undo(etcd, progress);
+    }
+
+    /** Returns the objects that have not stayed. */
+    public List<ObjectKey> apply() throws IOException, CommandFailed {
+        awaitGarbageCollector();
+        write(plan.missing());
+        if (plan.missing().stream().anyMatch(it -> it.key().is(ObjectKey.NAMESPACES))) {
+            wakeControllers();
+        }
+        progress.accept("checking that the objects stay");
+        List<KubeObject> lost = watch();
+        for (int attempt = 1; attempt < ATTEMPTS && !lost.isEmpty(); attempt++) {
+            progress.accept(Describe.count(lost.size(), "object") + " did not stay, such as "
+                    + lost.get(0).key() + "; trying again");
+            write(lost);
+            lost = watch();
+        }
+        return lost.stream().map(KubeObject::key).toList();
+    }
+
+    private void awaitGarbageCollector() {
+        Duration left =
+                Duration.between(Instant.now(), collectorIdleAt).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        if (left.toSeconds() > 0 && !plan.missing().isEmpty()) {
+            progress.accept("waiting " + Describe.duration(left)
+                    + ", because the garbage collector may still be busy with the deletion");
+            sleep.accept(left);
+        }
+    }
+
+    private void write(List<KubeObject> objects) throws IOException, CommandFailed {
+        List<List<KubeObject>> waves = WriteOrder.waves(objects);
+        Duration pause = Duration.ZERO;
+        for (List<KubeObject> wave : waves) {
+            sleep.accept(pause);
+            past.requirePossible(NamespaceDifference.readOwn(past.namespace(), etcd));
+            for (KubeObject object : wave) {
+                undo.add(new KeySpace.Write(
+                        ByteString.fromArrayUnsafe(object.key().key().toBytes()), 0, past.valueOf(object.key())));
+            }
+            undo.flush();
+            pause = Collections.min(List.of(LONGEST_PAUSE, ALL_PAUSES.dividedBy(waves.size())));
+        }
+    }
+
+    /** Controllers may have given up on the objects of an interrupted run, because the namespace was missing. Any write makes them try again. */
+    private void wakeControllers() throws IOException {
+        read(plan.existing(), change -> {
+            if (change.lease() == 0) {
+                undo.add(new KeySpace.Write(change.key(), change.revision(), Optional.of(change.value())));
+            }
+        });
+        undo.flush();
+    }
+
+    /** Returns the objects that are lost, once their number has stopped growing. */
+    private List<KubeObject> watch() throws IOException {
+        List<KubeObject> lost = List.of();
+        int before;
+        do {
+            before = lost.size();
+            sleep.accept(WATCH);
+            lost = findLost();
+        } while (lost.size() > before);
+        return lost;
+    }
+
+    private List<KubeObject> findLost() throws IOException {
+        List<KubeObject> expected = plan.expected();
+        Map<ObjectKey, KubeObject> now = new HashMap<>();
+        read(expected, change -> ObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
+        return expected.stream().filter(it -> !it.livesIn(now)).toList();
+    }
+
+    /** Reads the namespace's present objects of the same kinds as these. */
+    private void read(List<KubeObject> objects, Watch.Listener listener) throws IOException {
+        Past.readRanges(
+                etcd, objects.stream().map(it -> it.key().siblings()).distinct().toList(), KeySpace.NOW, listener);
+    }
+}

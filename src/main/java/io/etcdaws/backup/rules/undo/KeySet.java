@@ -1,0 +1,11 @@
+package io.etcdaws.backup.rules.undo;
+
+import java.util.List;
+
+/** Some of etcd's keys. */
+public interface KeySet {
+    boolean contains(Key key);
+
+    /** They have all keys of the set, and perhaps others. They are sorted, and do not overlap. */
+    List<Selection.Range> ranges();
+}

@@ -1,0 +1,91 @@
+package io.etcdaws.backup.undo;
+
+import io.etcdaws.backup.rules.undo.Key;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+
+/** Sorts more items than fit into memory by their keys. Items with the same key keep their order. */
+public final class DiskSort<T extends DiskSort.Item> {
+    private static final int RUN_BYTES = 4 * 1024 * 1024;
+
+    /** What Java needs for an item beside its key. */
+    private static final int ITEM_BYTES = 110;
+
+    public interface Item {
+        Key key();
+
+        byte[] toBytes();
+    }
+
+    /** Reads what {@link Item#toBytes} has written. */
+    public interface Decoder<T> {
+        T read(DataInputStream in) throws IOException;
+    }
+
+    /** Items that were sorted in memory, and the next of them. */
+    private record Run<T extends Item>(int number, DataInputStream rest, int left, T next)
+            implements Comparable<Run<T>> {
+        @Override
+        public int compareTo(Run<T> other) {
+            int byKey = next.key().compareTo(other.next.key());
+            return byKey == 0 ? Integer.compare(number, other.number) : byKey;
+        }
+    }
+
+    private final Decoder<T> decoder;
+    private final SpillBuffer sorted;
+    private final List<T> recent = new ArrayList<>();
+    private final PriorityQueue<Run<T>> runs = new PriorityQueue<>();
+    private long recentBytes;
+
+    public DiskSort(Decoder<T> decoder, Scratch scratch) {
+        this.decoder = decoder;
+        this.sorted = scratch.newBuffer();
+    }
+
+    public void add(T item) throws IOException {
+        recent.add(item);
+        recentBytes += item.key().bytes().length() + ITEM_BYTES;
+        if (recentBytes > RUN_BYTES) {
+            endRun();
+        }
+    }
+
+    private void endRun() throws IOException {
+        long start = sorted.size();
+        recent.sort((one, other) -> one.key().compareTo(other.key()));
+        for (T item : recent) {
+            sorted.append(item.toBytes());
+        }
+        queue(runs.size(), sorted.readFrom(start), recent.size());
+        recent.clear();
+        recentBytes = 0;
+    }
+
+    private void queue(int number, DataInputStream rest, int left) throws IOException {
+        if (left > 0) {
+            runs.add(new Run<>(number, rest, left - 1, decoder.read(rest)));
+        }
+    }
+
+    /** The key of the next item. Nothing can be added from then on. */
+    public Optional<Key> nextKey() throws IOException {
+        if (!recent.isEmpty()) {
+            endRun();
+        }
+        return runs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(runs.element().next.key());
+    }
+
+    /** Takes the item whose key {@link #nextKey} has returned. */
+    public T take() throws IOException {
+        Run<T> run = runs.remove();
+        queue(run.number, run.rest, run.left);
+        return run.next;
+    }
+}

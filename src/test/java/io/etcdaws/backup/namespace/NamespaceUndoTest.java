@@ -1,0 +1,238 @@
+package io.etcdaws.backup.namespace;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.namespace.CollectorBacklog;
+import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.namespace.NamespacePlan;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
+import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.backup.undo.FakeKeys;
+import io.etcdaws.backup.undo.Past;
+import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.etcd.EtcdException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The objects are JSON here. {@code NamespaceIT} has the real formats and controllers. */
+class NamespaceUndoTest {
+    private static final Namespace SHOP = new Namespace("shop");
+    private static final String OWN = "namespaces/shop";
+    private static final String MARK = ",'deletionTimestamp':'now'";
+
+    private final FakeKeys etcd = new FakeKeys();
+    private final Scratch scratch;
+
+    NamespaceUndoTest(@TempDir Path directory) throws IOException {
+        scratch = new Scratch(directory);
+        put(OWN, "", "");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        scratch.close();
+    }
+
+    /** The UID of an object is its name. */
+    private void put(String key, String metadata, String spec) {
+        etcd.put(
+                "/registry/" + key,
+                "{'metadata':{'uid':'%s'%s},'spec':{%s}}"
+                        .formatted(key.replaceAll(".*/", ""), metadata, spec)
+                        .replace('\'', '"'));
+    }
+
+    private void putOwned(String key, String kind, String owner) {
+        put(
+                key,
+                ",'ownerReferences':[{'kind':'%s','name':'%s','uid':'%s','controller':true}]"
+                        .formatted(kind, owner, owner),
+                "");
+    }
+
+    private void deleteNamespace() {
+        put(OWN, MARK, "");
+        etcd.values().keySet().stream().filter(it -> it.contains("/shop/")).forEach(etcd::delete);
+        etcd.delete("/registry/" + OWN);
+    }
+
+    private NamespaceDifference find() throws IOException, CommandFailed {
+        return NamespaceDifference.find(
+                SHOP, Optional.empty(), new Past.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
+    }
+
+    private List<ObjectKey> undo(Runnable controllers) throws IOException, CommandFailed {
+        return new NamespaceUndo(find(), etcd, line -> {}, time -> controllers.run()).apply();
+    }
+
+    @Test
+    void writesOwnersFirstAndTheNamespaceAsLateAsPossible() throws Exception {
+        putOwned("configmaps/shop/a", "Namespace", "shop");
+        putOwned("configmaps/shop/b", "Secret", "c");
+        etcd.put("/registry/secrets/shop/c", "k8s:enc:aesgcm:v1:key:...");
+        putOwned("configmaps/shop/d", "ConfigMap", "e");
+        put("configmaps/shop/e", "", "");
+        put("serviceaccounts/shop/f", "", "");
+        deleteNamespace();
+        int before = etcd.changes.size();
+
+        assertEquals(List.of(), undo(() -> {}));
+
+        assertEquals(
+                "f e d c b shop a",
+                etcd.changes.stream()
+                        .skip(before)
+                        .map(it -> it.key().utf8String().replaceAll(".*/", ""))
+                        .collect(Collectors.joining(" ")));
+    }
+
+    @Test
+    void saysWhatStaysAwayAndWhy() throws Exception {
+        put("replicasets/shop/set", "", "");
+        putOwned("pods/shop/made", "ReplicaSet", "set");
+        put("pods/shop/bare", "", "");
+        putOwned("configmaps/shop/of-pod", "Pod", "made");
+        putOwned("configmaps/shop/orphan", "Node", "gone");
+        put("minions/node", "", "");
+        putOwned("configmaps/shop/of-node", "Node", "node");
+        put("configmaps/shop/leaving", MARK, "");
+        put("example.com/widgets/shop/widget", "", "");
+        put("services/specs/shop/web", "", "'clusterIPs':['10.0.0.1','fd00::1']");
+        put("services/specs/shop/headless", "", "'clusterIP':'None'");
+        put("persistentvolumeclaims/shop/data", "", "'volumeName':'disk'");
+        deleteNamespace();
+        put("services/specs/other/thief", "", "'clusterIP':'fd00::1'");
+        put("services/specs/other/plain", "", "'clusterIP':'None'");
+
+        NamespacePlan plan = find().plan();
+
+        assertEquals(
+                Map.of(
+                        "made",
+                        Obstacle.REPLACED_BY_CONTROLLER,
+                        "of-pod",
+                        Obstacle.OWNER_STAYS_AWAY,
+                        "orphan",
+                        Obstacle.OWNER_GONE,
+                        "leaving",
+                        Obstacle.WAS_TERMINATING,
+                        "widget",
+                        Obstacle.DEFINITION_GONE,
+                        "web",
+                        Obstacle.ADDRESS_TAKEN),
+                plan.omissions().stream()
+                        .collect(Collectors.toMap(it -> it.key().name(), NamespacePlan.Omission::obstacle)));
+        assertTrue(plan.warnings().get(0).contains("its volume disk was deleted"));
+        put("persistentvolumes/disk", "", "'claimRef':{'uid':'new'}");
+        assertTrue(find().plan().warnings().get(0).contains("belongs to another claim"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void theSameCommandFinishesAfterAnInterruption(int transactions) throws Exception {
+        put("configmaps/shop/root", "", "");
+        IntStream.range(0, 200).forEach(it -> putOwned("configmaps/shop/" + it, "ConfigMap", "root"));
+        Map<String, String> expected = etcd.values();
+        deleteNamespace();
+        etcd.transactionsUntilFailure = transactions;
+
+        assertThrows(EtcdException.class, () -> undo(() -> {}));
+
+        assertEquals(List.of(), undo(() -> {}));
+        assertEquals(expected, etcd.values());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, []", "100, [configmaps/a]"})
+    void writesAnObjectAgainAndNamesItIfItNeverStays(int deletions, String lost) throws Exception {
+        put("configmaps/shop/a", "", "");
+        deleteNamespace();
+        AtomicInteger left = new AtomicInteger(deletions);
+        String key = "/registry/configmaps/shop/a";
+
+        assertEquals(
+                lost,
+                undo(() -> {
+                            if (etcd.values().containsKey(key) && left.getAndDecrement() > 0) {
+                                etcd.delete(key);
+                            }
+                        })
+                        .toString());
+    }
+
+    @Test
+    void waitsForTheGarbageCollectorOnlyIfOwnersWentFirst() {
+        KubeObject owner = new KubeObject(
+                new ObjectKey("jobs", "shop", "a"), 2, "a", KubeObject.Life.ACTIVE, List.of(), List.of());
+        List<KubeObject> objects = new ArrayList<>(List.of(owner));
+        Map<ObjectKey, CollectorBacklog.Removal> removals = new HashMap<>();
+        for (int revision = 1; revision < 1500; revision++) {
+            ObjectKey key = new ObjectKey("pods", "shop", "p" + revision);
+            objects.add(new KubeObject(
+                    key,
+                    2,
+                    key.name(),
+                    KubeObject.Life.ACTIVE,
+                    List.of(new KubeObject.Owner("Job", "a", "a", true)),
+                    List.of()));
+            removals.put(key, new CollectorBacklog.Removal(revision, Instant.ofEpochSecond(100)));
+        }
+        removals.put(owner.key(), new CollectorBacklog.Removal(500, Instant.ofEpochSecond(100)));
+
+        assertEquals(Instant.ofEpochSecond(128), CollectorBacklog.end(objects, removals));
+    }
+
+    @Test
+    void writesNothingIfTheNamespaceIsCreatedAfterThePlan() {
+        put("configmaps/shop/a", "", "");
+        deleteNamespace();
+
+        CommandFailed refusal = assertThrows(
+                CommandFailed.class,
+                () -> undo(() -> etcd.put("/registry/" + OWN, "{\"metadata\":{\"uid\":\"new\"}}")));
+
+        assertTrue(String.valueOf(refusal.getMessage()).contains("created anew"));
+        assertEquals(1, etcd.values().size());
+    }
+
+    @Test
+    void findsTheBeginningOfTheLastDeletionEvenIfItHungForLong() throws Exception {
+        deleteNamespace();
+        put(OWN, "", "");
+        long before = etcd.revision();
+        put(OWN, MARK, "");
+        put(OWN, MARK, "");
+        IntStream.range(0, 11_000).forEach(any -> etcd.put("/other", ""));
+        deleteNamespace();
+
+        assertEquals(before, find().past().revision());
+    }
+
+    @Test
+    void refusesAnEncryptedNamespaceBecauseItCannotSeeTheMark() {
+        etcd.put("/registry/" + OWN, "k8s:enc:kms:v2:...");
+        etcd.delete("/registry/" + OWN);
+
+        assertTrue(String.valueOf(assertThrows(CommandFailed.class, this::find).getMessage())
+                .contains("is encrypted"));
+    }
+}
