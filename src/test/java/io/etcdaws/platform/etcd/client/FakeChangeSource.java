@@ -71,6 +71,7 @@ public final class FakeChangeSource implements ChangeSource {
     public void awaitWatchesRead() {
         if (!areWatchesRead()) {
             Awaitility.await("the watches to be read")
+                    .atMost(Duration.ofMinutes(10)) // An exhaustive test reads 280 MB at the lowest priority.
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(1))
                     .until(this::areWatchesRead);
