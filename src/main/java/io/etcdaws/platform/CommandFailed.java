@@ -1,7 +1,7 @@
 package io.etcdaws.platform;
 
 /** A command ended before it was done. The message says why and what to do. */
-public final class CommandFailed extends Exception {
+public class CommandFailed extends Exception {
     private final ExitCode exitCode;
 
     public CommandFailed(ExitCode exitCode, String message) {

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
@@ -19,6 +20,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ReplaceableData;
@@ -84,6 +86,19 @@ public final class Restore implements Closeable {
 
         public boolean isLatest() {
             return source.equals(LATEST);
+        }
+
+        /** The request of an operator who runs the advised command in the same way as this one. */
+        public Request following(Advice advice) {
+            return new Request(
+                    advice.source(),
+                    SnapshotLocations.parseArgument(advice.source()),
+                    advice.until(),
+                    advice.asOf(),
+                    advice.replace(),
+                    advice.acceptsLoss(),
+                    confirmed,
+                    timeout);
         }
 
         DataChoice.Criteria criteria(Moment resolved, boolean goesBack) {

@@ -73,7 +73,13 @@ record RestorePlanner(
         }
         List<String> warnings = new ArrayList<>(changes.isEmpty() ? List.of() : replay.check(changes.get()));
         latest.ifPresent(it -> warnings.addAll(it.warnings()));
-        refuse(choice.objection(source.candidate()));
+        Optional<String> objection = choice.objection(source.candidate());
+        if (objection.isPresent()) {
+            throw new AdvisedRefusal(
+                    ExitCode.REFUSED,
+                    objection.get(),
+                    choice.adviceFor(source.candidate()).acceptingLoss());
+        }
         return new Chosen(source, choice, inventory, warnings);
     }
 

@@ -6,7 +6,6 @@ import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Shell;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
@@ -315,10 +314,19 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     }
 
     public String commandFor(Candidate data) {
-        return command(
-                data.kind() == Kind.CHANGES
-                        ? "latest" + momentOf(data.version()).asOption()
-                        : Shell.quote(data.name()));
+        return adviceFor(data).toString();
+    }
+
+    /** The command that restores exactly this data. */
+    public Advice adviceFor(Candidate data) {
+        boolean replayed = data.kind() == Kind.CHANGES;
+        return new Advice(
+                replayed ? "latest" : data.name(),
+                replayed ? momentOf(data.version()) : Moment.LATEST,
+                Optional.empty(),
+                criteria.replace(),
+                false,
+                Optional.empty());
     }
 
     /** A revision needs no proof, but a later cluster may have the same one. */
@@ -328,10 +336,6 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                 .filter(it -> !it.version().cluster().equals(data.cluster()))
                 .isPresent();
         return isOfOther ? Moment.at(data.at()) : exact;
-    }
-
-    private String command(String source) {
-        return "etcd-aws snapshot restore " + source + (criteria.replace() ? " --replace" : "");
     }
 
     private static String ids(List<Instance> instances) {
