@@ -4,6 +4,7 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.OwnDataCheck;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
@@ -130,7 +131,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
         Instant now = snapshots.now();
         Provenance provenance = Provenance.agreed(Optional.of(now).filter(it -> plan.agrees()));
         return snapshots
-                .from(provenance)
+                .from(provenance, Confirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
                 .saveFrom(
                         () -> ClusterAccess.of(session)
                                 .snapshot(plan.seen().self().address()),

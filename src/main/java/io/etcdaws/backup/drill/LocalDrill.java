@@ -79,7 +79,8 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             return live.get().confirm(etcd.hash(data, snapshot.revision()), restored(snapshot, start));
         }
         etcd.serve(data);
-        return restored(snapshot, start) + ", and etcd serves it. Its keys were not compared with a running cluster";
+        return restored(snapshot, start) + ", and etcd serves it. Its keys were not compared with a running cluster"
+                + snapshot.doubt().map(it -> ". " + it).orElse("");
     }
 
     private static String restored(Snapshot snapshot, Instant start) {

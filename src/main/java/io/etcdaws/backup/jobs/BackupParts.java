@@ -2,7 +2,10 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.JobParts;
 import java.util.Optional;
 
@@ -21,4 +24,8 @@ public interface BackupParts extends JobParts {
     Drill drill();
 
     Reports reports();
+
+    default Confirmer confirmer(Observation seen) {
+        return Confirmer.asking(new Comparer(client(), endpoints()), seen);
+    }
 }

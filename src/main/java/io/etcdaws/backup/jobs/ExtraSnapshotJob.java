@@ -1,6 +1,7 @@
 package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.record.SnapshotRequests;
+import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.RecorderTurn;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -94,11 +95,16 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
         List<SnapshotRequests.Request> open = requests(occasion);
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
         Instant now = snapshots.now();
-        Optional<Snapshot> saved =
-                snapshots.saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
-        saved.ifPresent(it ->
-                log.info("saved snapshot {} (revision {}), because {}", it.id(), it.revision(), request.because()));
-        return state -> saved.isPresent()
+        Optional<Snapshot> saved = snapshots
+                .from(Provenance.UNKNOWN, parts.confirmer(occasion.seen()))
+                .saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
+        saved.ifPresent(it -> log.info(
+                "saved snapshot {} (revision {}), because {}{}",
+                it.id(),
+                it.revision(),
+                request.because(),
+                it.provenance().remark()));
+        return state -> saved.filter(it -> !it.isSuspect()).isPresent()
                 ? new State(open, saved, occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)), false)
                 : new State(state.fulfilled(), state.saved(), occasion.now().plus(retryAfter()), false);
     }

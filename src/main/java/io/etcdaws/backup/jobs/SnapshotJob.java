@@ -140,18 +140,23 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 .map(at -> now.minus(Duration.between(at, here)));
 
         Optional<Snapshot> saved = snapshots
-                .from(Provenance.agreed(agreedAt))
+                .from(Provenance.agreed(agreedAt), parts.confirmer(seen))
                 .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
         String took =
                 Describe.duration(Duration.between(occasion.now(), parts.clock().instant()));
         saved.ifPresentOrElse(
-                it -> log.info("saved snapshot {} (revision {}) in {}", it.id(), it.revision(), took),
+                it -> log.info(
+                        "saved snapshot {} (revision {}) in {}{}",
+                        it.id(),
+                        it.revision(),
+                        took,
+                        it.provenance().remark()),
                 () -> log.info("another node has just saved this snapshot"));
         SnapshotListing listing = list(snapshots, known, known.ahead(), occasion);
         if (before.saved().isEmpty()) {
             snapshots.orphaned(Optional.of(cluster(occasion)), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
         }
-        return state -> succeeded(listing, saved.or(state::saved), occasion);
+        return state -> succeeded(listing, saved.filter(it -> !it.isSuspect()).or(state::saved), occasion);
     }
 
     private State succeeded(SnapshotListing listing, Optional<Snapshot> saved, Occasion occasion) {

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.ports;
 
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Address;
@@ -73,6 +75,11 @@ record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements Restor
     @Override
     public MemberSnapshot snapshotOf(Address member) {
         return EtcdException.await(client.snapshot(cluster.endpoint(member)));
+    }
+
+    @Override
+    public Confirmer confirmer(Observation seen) {
+        return Confirmer.asking(new Comparer(client, cluster::endpoint), seen);
     }
 
     @Override

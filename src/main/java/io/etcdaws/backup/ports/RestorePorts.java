@@ -1,6 +1,7 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -55,6 +56,8 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */
         MemberSnapshot snapshotOf(Address member);
+
+        Confirmer confirmer(Observation observation);
 
         /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
         void endOldAlarms(Observation observation);

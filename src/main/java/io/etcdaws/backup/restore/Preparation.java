@@ -6,6 +6,7 @@ import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.RestoredRevision;
 import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.Node;
@@ -60,11 +61,12 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
 
     /** Fetches and checks the data, and replays its changes. Adds what the operator should know to the findings. */
     Database database(Source source, List<String> findings) throws IOException, CommandFailed {
-        return source.changes().isPresent() ? replayed(source, findings) : fetched(source);
+        return source.changes().isPresent() ? replayed(source, findings) : fetched(source, findings);
     }
 
-    private Database fetched(Source source) throws IOException, CommandFailed {
+    private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
         SnapshotFile file = fetch(source);
+        source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         Candidate data = source.candidate();
         boolean unchecked = data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum();
         return new Database(unchecked ? data.at(tool.revision(data.description(), file.path())) : data, file.path());
@@ -106,6 +108,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         }
         findings.add(ReplayPlan.describe(result, changes));
         findings.addAll(suspect);
+        source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         return new Database(source.candidate().at(result.revision()), result.database());
     }
 
@@ -152,8 +155,8 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
             ScratchDirectory.deleteTree(workspace.file("trial"));
             return "It is not proven that etcd serves this data, because " + e.getMessage();
         } catch (IOException e) {
-            String from = source.etcdVersion()
-                    .map(it -> "It is from etcd " + it + ". ")
+            String from = source.description()
+                    .map(it -> "It is from etcd " + it.etcdVersion() + ". ")
                     .orElse("");
             throw new IOException(
                     source.candidate().description() + " cannot be used: " + e.getMessage() + ". " + from

@@ -54,7 +54,7 @@ record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup
         return Optional.of(new Source(
                 snapshot.withChanges(fetched.revision(), fetched.at()),
                 base.size(),
-                base.etcdVersion(),
+                base.description(),
                 base.opener(),
                 Optional.of(new After(snapshot, fetched, this))));
     }

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Address;
@@ -56,6 +57,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
     private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
         Instant now = snapshots.now();
         return snapshots
+                .from(Provenance.UNKNOWN, ports.peers().confirmer(seen))
                 .saveFrom(() -> ports.peers().snapshotOf(member), now, now)
                 .map(saved -> saved.id().toString());
     }

@@ -22,13 +22,13 @@ import java.util.OptionalLong;
  * Data that can be restored, and how it is read.
  *
  * @param size of its database, if that is known before it is read
- * @param etcdVersion of the member that it is from, if that is known
+ * @param description of the snapshot, if it is a stored one
  * @param changes those that are replayed after it is read
  */
 record Source(
         Candidate candidate,
         OptionalLong size,
-        Optional<String> etcdVersion,
+        Optional<Snapshot> description,
         Opener opener,
         Optional<ReplaySources.After> changes) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
@@ -56,7 +56,7 @@ record Source(
         return new Source(
                 candidate,
                 OptionalLong.of(snapshot.size()),
-                Optional.of(snapshot.etcdVersion()),
+                Optional.of(snapshot),
                 () -> snapshots.open(snapshot),
                 Optional.empty());
     }
@@ -86,6 +86,6 @@ record Source(
     }
 
     Source as(Candidate other) {
-        return new Source(other, size, etcdVersion, opener, changes);
+        return new Source(other, size, description, opener, changes);
     }
 }

@@ -15,9 +15,12 @@ import java.util.stream.Stream;
  * @param member empty if an earlier version has saved it
  * @param agreedAt when the member had last agreed with a majority, as far as its node knew
  * @param suspect whether the member was found to differ, and had not agreed since this snapshot
+ * @param confirmation empty if an earlier version has saved it, or if it was refuted
  */
-public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, boolean suspect) {
-    public static final Provenance UNKNOWN = new Provenance(Optional.empty(), Optional.empty(), false);
+public record Provenance(
+        Optional<MemberId> member, Optional<Instant> agreedAt, boolean suspect, Optional<Confirmation> confirmation) {
+    public static final Provenance UNKNOWN =
+            new Provenance(Optional.empty(), Optional.empty(), false, Optional.empty());
 
     /** Follows "because". */
     public static final String WHY_SUSPECT =
@@ -28,7 +31,7 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
 
     /** Of a member that has last agreed at this time, if that is known. */
     public static Provenance agreed(Optional<Instant> at) {
-        return new Provenance(Optional.empty(), at, false);
+        return new Provenance(Optional.empty(), at, false, Optional.empty());
     }
 
     /** Of this node's member, for a snapshot that is saved even if it differs. */
@@ -37,7 +40,28 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
     }
 
     public Provenance savedBy(MemberId saver) {
-        return new Provenance(Optional.of(saver), agreedAt, suspect);
+        return new Provenance(Optional.of(saver), agreedAt, suspect, confirmation);
+    }
+
+    public Provenance with(Confirmation found) {
+        return found instanceof Confirmation.Refuted
+                ? asSuspect()
+                : new Provenance(member, agreedAt, suspect, Optional.of(found));
+    }
+
+    public Optional<MemberId> confirmedBy() {
+        return confirmation.map(it -> it instanceof Confirmation.Confirmed confirmed ? confirmed.by() : null);
+    }
+
+    public Optional<String> whyUnconfirmed() {
+        return confirmation.map(it -> it instanceof Confirmation.Unconfirmed unconfirmed ? unconfirmed.why() : null);
+    }
+
+    /** The end of a line about the snapshot; empty if there is no doubt. */
+    public String remark() {
+        return suspect
+                ? ", suspect: " + WHY_SUSPECT
+                : whyUnconfirmed().map(why -> ", unconfirmed: " + why).orElse("");
     }
 
     /** Whether a member that differs now has saved these changes before it last agreed. Without a time, it never did. */
@@ -52,7 +76,7 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
     }
 
     public Provenance asSuspect() {
-        return new Provenance(member, agreedAt, true);
+        return new Provenance(member, agreedAt, true, confirmation);
     }
 
     /**

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotPoint;
@@ -136,6 +137,8 @@ public record Snapshot(
         }
         provenance.member().ifPresent(member -> json.addProperty("savedBy", member.toString()));
         provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
+        provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
+        provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
         times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
         if (isSuspect()) {
             json.addProperty("suspect", true);
@@ -154,7 +157,14 @@ public record Snapshot(
                         size / 1e6,
                         etcdVersion)
                 + (beforeRestore ? ", before a restore" : "")
-                + (isSuspect() ? ", suspect: " + Provenance.WHY_SUSPECT : "");
+                + provenance.remark();
+    }
+
+    /** The line for those who use it, if no second member has confirmed it. */
+    public Optional<String> doubt() {
+        return provenance
+                .whyUnconfirmed()
+                .map(why -> "No second member has confirmed the keys of this snapshot, because " + why);
     }
 
     /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */
@@ -186,13 +196,21 @@ public record Snapshot(
                     new Provenance(
                             text(json, "savedBy").map(MemberId::parseHex),
                             text(json, "agreedAt").map(Instant::parse),
-                            new JsonPrimitive(true).equals(json.get("suspect"))),
+                            new JsonPrimitive(true).equals(json.get("suspect")),
+                            confirmationIn(json)),
                     timesIn(json));
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static Optional<Confirmation> confirmationIn(JsonObject json) {
+        return text(json, "confirmedBy")
+                .<Confirmation>map(id -> new Confirmation.Confirmed(MemberId.parseHex(id)))
+                .or(() -> text(json, "unconfirmed")
+                        .map(why -> new Confirmation.Unconfirmed(why.replaceAll("\\p{Cntrl}", " "))));
     }
 
     private static String fieldOf(Evidence.Side side) {

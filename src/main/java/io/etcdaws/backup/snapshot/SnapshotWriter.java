@@ -90,7 +90,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 member.version(),
                 members,
                 snapshots.marksBeforeRestore(),
-                snapshots.provenance().savedBy(member.from()),
+                snapshots.provenanceOf(member),
                 member.times().stream().map(it -> it.orAt(now).orAt(begun)).toList());
         // If this fails, the data stays: the description may have arrived although its answer did not.
         if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,10 +61,14 @@ public final class Snapshots {
     private final SnapshotStore store;
     private final String prefix;
     private final boolean beforeRestore;
-    private final Provenance provenance;
+    private final Function<MemberSnapshot, Provenance> provenance;
     private final SuspectMarks marks;
 
-    private Snapshots(SnapshotStore store, String prefix, boolean beforeRestore, Provenance provenance) {
+    private Snapshots(
+            SnapshotStore store,
+            String prefix,
+            boolean beforeRestore,
+            Function<MemberSnapshot, Provenance> provenance) {
         this.provenance = provenance;
         this.marks = new SuspectMarks(store, prefix);
         this.beforeRestore = beforeRestore;
@@ -72,7 +77,7 @@ public final class Snapshots {
     }
 
     public static Snapshots of(SnapshotStore store, String group) {
-        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, Provenance.UNKNOWN);
+        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, any -> Provenance.UNKNOWN);
     }
 
     StoredGroup group() {
@@ -84,9 +89,9 @@ public final class Snapshots {
         return new Snapshots(store, prefix, true, provenance);
     }
 
-    /** The same, but what it saves has this provenance. */
-    public Snapshots from(Provenance member) {
-        return new Snapshots(store, prefix, beforeRestore, member);
+    /** The same, but what it saves has this provenance, and is confirmed by other members. */
+    public Snapshots from(Provenance member, Confirmer confirmer) {
+        return new Snapshots(store, prefix, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
     }
 
     /** The changes that were recorded between the snapshots of a cluster. */
@@ -293,8 +298,9 @@ public final class Snapshots {
         return beforeRestore;
     }
 
-    Provenance provenance() {
-        return provenance;
+    /** Blocks while the other members are asked. */
+    Provenance provenanceOf(MemberSnapshot sent) {
+        return provenance.apply(sent).savedBy(sent.from());
     }
 
     SnapshotWriter writer() {

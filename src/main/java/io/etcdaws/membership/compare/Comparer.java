@@ -13,6 +13,7 @@ import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.Stages;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,6 +71,14 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
     /** Asks no more voters than a majority if they agree. */
     public Comparison untilMajority(Observation seen, ClusterView view) {
         return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(true);
+    }
+
+    /** The same, but this member is asked first. */
+    public Comparison untilMajority(Observation seen, ClusterView view, MemberId first) {
+        List<Member> order = ComparisonSchedule.order(seen, view).stream()
+                .sorted(Comparator.comparing(it -> !it.id().equals(first)))
+                .toList();
+        return new Reader(seen, view, order).compare(true);
     }
 
     /** The hash at a revision, with the member's present compaction. Waits a moment for a member that is behind. */

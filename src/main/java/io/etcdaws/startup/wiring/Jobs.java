@@ -36,6 +36,7 @@ import io.etcdaws.platform.jobs.SharedStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
 public final class Jobs implements RoundListener {
+    private static final Duration TO_CONFIRM_LAST_SNAPSHOT = Duration.ofSeconds(5);
+
     /** Receives what the jobs have found and done. */
     public interface Reports extends BackupParts.Reports, Interventions {
         default void quota(OptionalLong bytes) {}
@@ -150,9 +153,13 @@ public final class Jobs implements RoundListener {
     private String saveLast(Parts parts, Observation seen) throws IOException {
         try (BackupStore own = parts.store().another()) {
             Snapshot saved = ImmediateSnapshot.save(
-                    own.snapshots(seen).from(Provenance.of(seen, agreement())),
+                    own.snapshots(seen)
+                            .from(
+                                    Provenance.of(seen, agreement()),
+                                    parts.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
                     () -> parts.client().snapshot(parts.own(seen)));
-            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
+            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")"
+                    + saved.provenance().remark();
         }
     }
 }

@@ -5,6 +5,8 @@ import static io.etcdaws.Samples.SELF;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.Confirmation;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -142,6 +144,11 @@ final class FakePorts
     @Override
     public Map<Address, PeerState> probe(Set<Address> addresses) {
         return addresses.stream().collect(Collectors.toMap(address -> address, address -> new PeerState.NotServing()));
+    }
+
+    @Override
+    public Confirmer confirmer(Observation observation) {
+        return any -> Confirmation.ALONE;
     }
 
     @Override

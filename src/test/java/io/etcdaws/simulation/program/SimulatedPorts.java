@@ -5,7 +5,9 @@ import io.etcdaws.backup.changes.RecordedHash;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -178,6 +180,11 @@ abstract class SimulatedPorts
                                         it.revision() == member.state().keys().revision())
                                 .map(it -> now()),
                         now());
+    }
+
+    @Override
+    public Confirmer confirmer(Observation seen) {
+        return any -> new Confirmation.Unconfirmed("a simulated restore asks for no hashes");
     }
 
     @Override

@@ -24,14 +24,15 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
      *
      * @param point such as a revision and a compaction
      * @param content such as a hash
+     * @param compacted values that were replaced up to this revision are no part of the content
      */
-    public record Reading(Member member, EtcdVersion version, String point, String content) {
+    public record Reading(Member member, EtcdVersion version, String point, String content, long compacted) {
         public static Reading ofHash(Member member, EtcdVersion version, long revision, long compacted, long hash) {
             String history = compacted > 0 ? " (compacted up to " + compacted + ")" : "";
-            return new Reading(member, version, "revision " + revision + history, "hash " + hash);
+            return new Reading(member, version, "revision " + revision + history, "hash " + hash, compacted);
         }
 
-        boolean agreesWith(Reading other) {
+        public boolean agreesWith(Reading other) {
             return point.equals(other.point) && content.equals(other.content);
         }
 
@@ -121,7 +122,7 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
     /** The same with a member that is known to differ from all that were read. */
     Comparison withOutlier(Member member, EtcdVersion version, String content) {
         Stream<Reading> outlier =
-                readings.stream().limit(1).map(it -> new Reading(member, version, it.point(), content));
+                readings.stream().limit(1).map(it -> new Reading(member, version, it.point(), content, it.compacted()));
         return new Comparison(voters, Stream.concat(readings.stream(), outlier).toList(), unread);
     }
 

@@ -1,0 +1,38 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.rules.Confirmation;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.Threads;
+import java.time.Duration;
+
+/** Gets the {@link Confirmation} of a snapshot that was read to its end. It blocks, and does not fail if members give no answer. */
+public interface Confirmer {
+    Confirmation confirm(MemberSnapshot snapshot);
+
+    /** Asks the members that serve in this observation. */
+    static Confirmer asking(Comparer comparer, Observation seen) {
+        return snapshot -> SeenCluster.in(seen)
+                .map(SeenCluster::view)
+                .filter(view -> view.id().equals(snapshot.cluster()) && ComparisonSchedule.hasPair(view))
+                .map(view -> comparer.untilMajority(seen, view, snapshot.from()))
+                .map(comparison -> Confirmation.of(snapshot.from(), snapshot.revision(), comparison))
+                .orElse(Confirmation.ALONE);
+    }
+
+    /** The same for a node that may end soon. Its snapshot does not count while it waits for an answer. */
+    default Confirmer within(Duration limit) {
+        return snapshot -> {
+            Threads.Task<Confirmation> asking = Threads.start("confirm-snapshot", () -> confirm(snapshot));
+            if (Threads.endsWithin(asking.result(), limit)) {
+                return Threads.await(asking.result());
+            }
+            asking.cancel();
+            return new Confirmation.Unconfirmed("the members gave no hashes within " + Describe.duration(limit));
+        };
+    }
+}

@@ -1,0 +1,59 @@
+package io.etcdaws.it.backup;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.WrongValue;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A value is wrong on the disk of the member that saves a snapshot. */
+class ConfirmedSnapshotIT extends RecordingTest {
+    private LabGroup withKey(int size) {
+        LabGroup group = groupOf(size).serving();
+        group.nodes().forEach(this::backedUp);
+        WrongValue.writeRight(group.node(0));
+        return group;
+    }
+
+    @Test
+    void aValueThatRotsBetweenTwoComparisonsIsNotRestored() {
+        LabGroup group = withKey(3);
+        LabNode sick = group.node(0);
+        // The interval of the comparisons grows with the database.
+        assertTrue(EtcdGateway.put(sick, "large", new byte[1_200_000], Duration.ofSeconds(30)));
+        Processes.Running program = periodicMode(sick.with("ETCD_AWS_SNAPSHOT_INTERVAL", "3s")
+                .with("ETCD_AWS_CHANGES_INTERVAL", "off")
+                .with("ETCD_AWS_RECONCILE_INTERVAL", "1s")
+                .with("JAVA_TOOL_OPTIONS", "-Detcd-aws.compare.interval-per-gb=30d"));
+        awaitSaid(program, "saved snapshot");
+        assertSays(sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy");
+
+        WrongValue.plant(sick);
+        awaitSaid(program, ", suspect: ");
+        kill(program);
+
+        LabNode next = backedUp(loseAll(group));
+        restoreOn(next);
+        assertSays(etcdctl(next, "get " + WrongValue.KEY), WrongValue.RIGHT);
+    }
+
+    @Test
+    void aSnapshotThatNoSecondMemberConfirmsIsSavedAndSaysSo() {
+        LabGroup group = withKey(2);
+        LabNode sick = group.node(0);
+        WrongValue.plant(sick);
+        assertSays(sick.run("snapshot", "save").succeeded(), "unconfirmed: another member had different data");
+
+        group.node(1).killEtcd();
+        assertSays(sick.run("snapshot", "save").succeeded(), "unconfirmed: no other member served");
+
+        LabNode next = backedUp(loseAll(group));
+        assertSays(next.run("snapshot", "list").succeeded(), "unconfirmed: no other member served");
+        assertSays(restore(next, "latest").succeeded(), "No second member has confirmed the keys of this snapshot");
+    }
+}
