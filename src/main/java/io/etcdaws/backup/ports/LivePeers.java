@@ -7,10 +7,14 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** Asks the real members for a restore. */
 record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements RestorePorts.Peers {
+private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
     private static final Logger log = LoggerFactory.getLogger(LivePeers.class);
     private static final Duration PROBE = Duration.ofSeconds(2);
 
@@ -83,7 +88,29 @@ record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements Restor
     }
 
     @Override
-    public void endOldAlarms(Observation seen) {
+    public Optional<Quota> quota() {
+return configuredQuota().or(() -> cluster.lastSeen().flatMap(this::reportedQuota));
+}
+
+private static Optional<Quota> configuredQuota() {
+try {
+return EnvironmentFile.read(SETTINGS_OF_ETCD).assignments().stream().filter(it -> it.name().equals(Quota.VARIABLE))
+.map(it -> Quota.parse(it.value())).reduce((earlier, last) -> last);
+} catch (ConfigurationException e) {
+log.debug("the settings of etcd do not show its quota: {}", e.getMessage());
+return Optional.empty();
+}
+}
+
+/** The member with the smallest quota stops all writes. */
+private Optional<Quota> reportedQuota(Observation seen) {
+return seen.peers().entrySet().stream().filter(peer -> peer.getValue() instanceof PeerState.Serving)
+.flatMapToLong(peer -> EtcdException.await(client.quota(cluster.endpoint(peer.getKey()))).stream())
+.boxed().min(Long::compare).map(Quota::new);
+}
+
+@Override
+public void endOldAlarms(Observation seen) {
         try {
             MemberId own = seen.identity().orElseThrow().member();
             EtcdException.await(

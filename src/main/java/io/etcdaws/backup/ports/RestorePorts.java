@@ -11,6 +11,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Session;
@@ -58,6 +59,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         MemberSnapshot snapshotOf(Address member);
 
         Confirmer confirmer(Observation observation);
+
+/** The quota that etcd is set up with on this node, or else that of a member that serves; empty if neither is known. */
+Optional<Quota> quota();
 
         /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
         void endOldAlarms(Observation observation);

@@ -56,27 +56,39 @@ public final class ReplayLog implements ChangeListener, Closeable {
     public static long write(
             Path dataDirectory, DatabaseFile snapshot, FetchedChanges changes, Optional<RecordedHash> hash)
             throws IOException {
-        Map<Long, Long> corrections;
-        try (ReplayLog first = new ReplayLog(dataDirectory, snapshot, Map.of())) {
+        long compacted = hash.map(RecordedHash::compacted).orElse(-1L);
+Map<Long, Long> corrections; try (ReplayLog first = new ReplayLog(dataDirectory, snapshot, Map.of())) {
             first.add(snapshot, changes);
             corrections = first.leases.corrections(snapshot);
             if (corrections.isEmpty()) {
-                return first.finish(hash);
+                return first.finish(compacted);
             }
             first.log.discard();
         }
         try (ReplayLog second = new ReplayLog(dataDirectory, snapshot, corrections)) {
             second.add(snapshot, changes);
-            return second.finish(hash);
+            return second.finish(compacted);
         }
     }
 
-    private void add(DatabaseFile snapshot, FetchedChanges changes) throws IOException {
+    /** Continues such a log with a compaction of all history. */
+static void writeCompaction(Path dataDirectory, DatabaseFile snapshot) throws IOException {
+try (ReplayLog only = new ReplayLog(dataDirectory, snapshot, Map.of())) {
+only.endAlarms(snapshot);
+only.finish(snapshot.revision());
+}
+}
+
+private void add(DatabaseFile snapshot, FetchedChanges changes) throws IOException {
+endAlarms(snapshot);
+changes.read(snapshot.revision(), this);
+}
+
+private void endAlarms(DatabaseFile snapshot) throws IOException {
         snapshot.visit("alarm", (alarm, nothing) -> {
             endAlarm(ProtobufReader.of(alarm));
             return true;
         });
-        changes.read(snapshot.revision(), this);
     }
 
     /**
@@ -161,15 +173,16 @@ public final class ReplayLog implements ChangeListener, Closeable {
         }
     }
 
-    private long finish(Optional<RecordedHash> hash) throws IOException {
+    /** Compacts up to a revision, unless it is negative. */
+private long finish(long compacted) throws IOException {
         endRevision();
-        if (hash.isPresent() && hash.get().compacted() >= 0) {
+        if (compacted >= 0) {
             append(
                     Field.INTERNAL_RAFT_REQUEST_COMPACTION,
                     new ProtobufWriter()
                             .number(
                                     Field.COMPACTION_REQUEST_REVISION,
-                                    hash.get().compacted()));
+                                    compacted));
         }
         log.commit();
         return log.index();

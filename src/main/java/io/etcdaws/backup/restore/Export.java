@@ -52,8 +52,9 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
                 lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
             }
             try {
-                Preparation.Database database =
-                        new Preparation(ports, tool, workspace, node.policy(), replay).database(source, lines);
+                Preparation preparation = new Preparation(ports, tool, workspace, node.policy(), replay);
+Preparation.Database database = preparation.database(source, lines);
+if (source.changes().isPresent()) { preparation.fitQuota(database, source, lines); }
                 planner.requireLatest(database.data(), seen);
                 return finish(database, lines);
             } catch (IOException e) {

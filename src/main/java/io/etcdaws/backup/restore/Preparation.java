@@ -4,6 +4,7 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.ExpectedQuota;
 import io.etcdaws.backup.rules.restore.RestoredRevision;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
 record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
@@ -40,6 +42,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
     Prepared prepare(Source source, long highestRevision, Node self) throws IOException, CommandFailed {
         List<String> findings = new ArrayList<>();
         Database database = database(source, findings);
+fitQuota(database, source, findings);
         Candidate data = database.data();
         long size = Files.size(database.file());
         long revision = data.version().revision();
@@ -64,7 +67,13 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         return source.changes().isPresent() ? replayed(source, findings) : fetched(source, findings);
     }
 
-    private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
+    /** See {@link QuotaFit}. */
+void fitQuota(Database database, Source source, List<String> findings) throws IOException {
+OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
+new QuotaFit(ports.operator(), tool, workspace, ExpectedQuota.of(ports.peers().quota(), ofSnapshot)).apply(database.file(), findings);
+}
+
+private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
         SnapshotFile file = fetch(source);
         source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         Candidate data = source.candidate();

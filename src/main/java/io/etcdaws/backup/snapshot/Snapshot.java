@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * @param members the cluster's members at that time
  * @param beforeRestore whether a restore saved it just before it replaced the cluster
  * @param times when the cluster had that revision, by the clocks of both the node and the store; empty if an earlier version has saved it
+ * @param quota of that member's database in bytes, if it is known
  */
 public record Snapshot(
         SnapshotId id,
@@ -47,7 +49,7 @@ public record Snapshot(
         List<SnapshotMember> members,
         boolean beforeRestore,
         Provenance provenance,
-        List<Evidence> times) {
+        List<Evidence> times, OptionalLong quota) {
     /** {@code takenAt} is read before the data, and S3 rounds it down. */
     private static final Duration AFTER_TAKEN_AT = Duration.ofSeconds(2);
 
@@ -77,7 +79,7 @@ public record Snapshot(
             String sha256,
             String etcdVersion,
             List<SnapshotMember> members) {
-        this(id, takenAt, revision, size, sha256, etcdVersion, members, false, Provenance.UNKNOWN, List.of());
+        this(id, takenAt, revision, size, sha256, etcdVersion, members, false, Provenance.UNKNOWN, List.of(), OptionalLong.empty());
     }
 
     public boolean isSuspect() {
@@ -94,8 +96,7 @@ public record Snapshot(
                 etcdVersion,
                 members,
                 beforeRestore,
-                provenance.asSuspect(),
-                times);
+                provenance.asSuspect(), times, quota);
     }
 
     /** What it proves about the time of its revision. */
@@ -139,7 +140,8 @@ public record Snapshot(
         provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
         provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
         provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
-        times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
+        quota.ifPresent(bytes -> json.addProperty("quota", bytes));
+times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
         if (isSuspect()) {
             json.addProperty("suspect", true);
         }
@@ -198,7 +200,7 @@ public record Snapshot(
                             text(json, "agreedAt").map(Instant::parse),
                             new JsonPrimitive(true).equals(json.get("suspect")),
                             confirmationIn(json)),
-                    timesIn(json));
+                    timesIn(json), text(json, "quota").stream().mapToLong(Long::parseLong).findAny());
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {

@@ -59,7 +59,10 @@ public final class DatabaseFile implements Closeable {
         return Math.max(highest.get(), compacted());
     }
 
-    /** The revision before which the history is deleted, or is being deleted; 0 if it is complete. */
+    /** The bytes that count for etcd's quota. The file may be longer. */
+public long size() { return meta.pages() * meta.pageBytes(); }
+
+/** The revision before which the history is deleted, or is being deleted; 0 if it is complete. */
     public long compacted() throws IOException {
         return Math.max(number("meta", "scheduledCompactRev"), number("meta", "finishedCompactRev"));
     }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * @param revision the snapshot holds every change up to this revision, and perhaps later ones
  * @param data etcd's database, followed by its SHA-256. Reading blocks
  * @param times when the cluster had that revision, by this node's clock
+ * @param quota of the member's database in bytes, if it has reported one
  */
 public record MemberSnapshot(
         ClusterId cluster,
@@ -29,7 +31,7 @@ public record MemberSnapshot(
         String version,
         long revision,
         InputStream data,
-        List<Evidence> times)
+        List<Evidence> times, OptionalLong quota)
         implements AutoCloseable {
     public MemberSnapshot {
         members = List.copyOf(members);
@@ -37,7 +39,7 @@ public record MemberSnapshot(
 
     public MemberSnapshot(
             ClusterId cluster, MemberId from, List<Member> members, String version, long revision, InputStream data) {
-        this(cluster, from, members, version, revision, data, List.of());
+        this(cluster, from, members, version, revision, data, List.of(), OptionalLong.empty());
     }
 
     /**
@@ -51,8 +53,9 @@ public record MemberSnapshot(
                         Stream.of(Evidence.reached(revision, begun)),
                         confirmed.stream().map(at -> Evidence.notPassed(revision, at)))
                 .toList();
-        return new MemberSnapshot(cluster, from, members, version, revision, data, known);
-    }
+        return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota); }
+
+public MemberSnapshot withQuota(OptionalLong bytes) { return new MemberSnapshot(cluster, from, members, version, revision, data, times, bytes); }
 
     @Override
     public void close() throws IOException {

@@ -17,6 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -152,7 +153,10 @@ final class FakePorts
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address member) {
+    public Optional<Quota> quota() { return Optional.empty(); }
+
+@Override
+public MemberSnapshot snapshotOf(Address member) {
         count();
         throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
     }

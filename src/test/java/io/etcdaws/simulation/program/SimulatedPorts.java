@@ -15,6 +15,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -162,7 +163,10 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address address) {
+    public Optional<Quota> quota() { return Optional.empty(); }
+
+@Override
+public MemberSnapshot snapshotOf(Address address) {
         SimulatedEtcd member = etcdAt(address)
                 .filter(SimulatedEtcd::serves)
                 .orElseThrow(() -> new EtcdException(EtcdException.Kind.TIMED_OUT, "no answer in time"));

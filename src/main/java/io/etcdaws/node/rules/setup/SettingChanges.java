@@ -1,6 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.etcd.Quota;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +13,6 @@ import java.util.stream.Stream;
 /** The settings of a node, by name, before and after a run of {@code setup}. */
 public record SettingChanges(Map<String, String> before, Map<String, String> after) {
     private static final String TOKEN = "ETCD_AWS_ETCD_CLUSTER_TOKEN";
-    private static final String QUOTA = "ETCD_QUOTA_BACKEND_BYTES";
-    private static final long DEFAULT_QUOTA = 2L << 30;
     private static final String CUT_OFF = "the other nodes could no longer talk to it";
     private static final String DATA_LOST = "it would not find its data";
 
@@ -104,7 +103,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         if (name.equals("ETCD_FORCE_NEW_CLUSTER") && value.matches("(?i)1|t|true")) {
             return Optional.of("it would form a second cluster");
         }
-        if (name.equals(QUOTA) && quotaIn(after) < Math.min(databaseBytes, quotaIn(before))) {
+        if (name.equals(Quota.VARIABLE) && quotaIn(after) < Math.min(databaseBytes, quotaIn(before))) {
             return Optional.of("its database would exceed the quota, and the cluster would refuse all writes");
         }
         return FIXED.stream()
@@ -114,10 +113,5 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .findFirst();
     }
 
-    /** A negative quota is none. */
-    private static long quotaIn(Map<String, String> settings) {
-        String value = settings.getOrDefault(QUOTA, "0");
-        long quota = value.matches("[0-9]{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
-        return quota == 0 ? DEFAULT_QUOTA : quota;
-    }
+private static long quotaIn(Map<String, String> settings) { return Quota.parse(settings.getOrDefault(Quota.VARIABLE, "0")).bytes(); }
 }

@@ -143,10 +143,15 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
-        Instant asked = Instant.now();
+        CompletionStage<OptionalLong> quota = quota(via);
+Instant asked = Instant.now();
         return Stages.optional(confirmed(via))
-                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
-    }
+                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now()))).thenCombine(quota, MemberSnapshot::withQuota); }
+
+/** Empty also if the member does not answer. */
+public CompletionStage<OptionalLong> quota(Endpoint of) {
+return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> OptionalLong.empty());
+}
 
     /** The revision is read first, so that the snapshot holds at least what it says. */
     private CompletionStage<MemberSnapshot> stream(Endpoint via) {
