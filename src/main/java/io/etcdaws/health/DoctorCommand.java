@@ -1,5 +1,6 @@
 package io.etcdaws.health;
 
+import io.etcdaws.backup.V2Keys;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.DataComparison;
@@ -67,11 +68,13 @@ public final class DoctorCommand implements Query {
                 checks.removeIf(earlier -> earlier.name().equals(compared.name()));
                 checks.add(compared);
             });
-            EtcdData data = settings.dataDirectory().data();
+            boolean hasV2Keys = V2Keys.exist(session, seen);
+if (hasV2Keys) { checks.add(Check.warning("v2 keys", V2Keys.FINDING, V2Keys.FIX)); }
+EtcdData data = settings.dataDirectory().data();
             session.invocation()
                     .value(UPGRADE_TO)
                     .ifPresent(version ->
-                            checks.addAll(Upgrade.to(version, seen, data.optionsOfEtcd(), data.hasV2Keys())));
+                            checks.addAll(Upgrade.to(version, seen, data.optionsOfEtcd(), hasV2Keys || data.hasV2Keys())));
             return report(ClusterVerdict.of(seen), checks);
         } catch (CommandFailed e) {
             return report(UNOBSERVED, List.of(failed(e)));

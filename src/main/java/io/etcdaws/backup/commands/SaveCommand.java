@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.V2Keys;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.OwnDataCheck;
 import io.etcdaws.backup.rules.Provenance;
@@ -106,9 +107,9 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     @Override
     public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
         if (plan instanceof ToFile to) {
-            return save(to, ClusterAccess.of(session));
+            return V2Keys.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
         }
-        return plan instanceof ToStore to ? save(to, session) : describe(plan);
+        return plan instanceof ToStore to ? V2Keys.addTo(save(to, session), session, to.seen()) : describe(plan);
     }
 
     private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {

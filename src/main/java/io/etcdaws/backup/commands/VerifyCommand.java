@@ -1,5 +1,6 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.V2Keys;
 import io.etcdaws.backup.drill.LocalDrill;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.snapshot.Drill;
@@ -85,7 +86,8 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
                             ? plan.snapshots()
                                     .drill(plan.snapshot(), drill, plan.seen().get())
                             : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
-            return Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+            Report report = Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+return plan.seen().isPresent() ? V2Keys.addTo(report, session, plan.seen().get()) : report;
         } catch (Drill.Skipped e) {
             throw new CommandFailed(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }

@@ -80,7 +80,7 @@ public final class Snapshots {
         return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, any -> Provenance.UNKNOWN);
     }
 
-    StoredGroup group() {
+    public StoredGroup group() {
         return StoredGroup.of(store, prefix.substring(0, prefix.length() - 1));
     }
 
@@ -106,7 +106,12 @@ public final class Snapshots {
                 .toList();
     }
 
-    /** The names of all snapshots, readable or not, the newest first. */
+    /** For messages: where the changes of all clusters belong. */
+public String placeOfChanges() { return urlOf(ChangeFiles.directoryOf(prefix)); }
+
+private String urlOf(String name) { return store.toString().replaceFirst("/$", "") + "/" + name; }
+
+/** The names of all snapshots, readable or not, the newest first. */
     public List<SnapshotId> list() throws IOException {
         return ids(Snapshots::isSnapshot).toList();
     }
@@ -147,7 +152,7 @@ public final class Snapshots {
     /** For messages: where the snapshots are. */
     @Override
     public String toString() {
-        return store.toString().replaceFirst("/$", "") + "/" + prefix;
+        return urlOf(prefix);
     }
 
     /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. */

@@ -228,7 +228,12 @@ return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> Opti
         return call(via, api -> v3(api, via).endNoSpace());
     }
 
-    /** Clears the alarms of all members but one. */
+    /** Fails if the member does not offer the v2 API. */
+public CompletionStage<Boolean> hasV2Keys(Endpoint of) {
+return read(of, api -> new V2Api(api.conversation(), api.baseUrl(), api.dialect()).hasKeys());
+}
+
+/** Clears the alarms of all members but one. */
     public CompletionStage<Void> endAlarmsOfOthers(Endpoint via, MemberId own) {
         return call(via, api -> v3(api, via).endAlarmsOfOthers(own));
     }
