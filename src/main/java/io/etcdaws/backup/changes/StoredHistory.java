@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.RecordedRevisions;
 import io.etcdaws.backup.rules.Restorable;
 import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.etcd.ClusterId;
@@ -40,14 +41,19 @@ public final class StoredHistory {
             }
         }
         RecordedRevisions more = recorded.copy();
-        snapshots.changesOf(cluster).visitAfter(recorded.last(), file -> {
+        ChangeFiles files = snapshots.changesOf(cluster);
+ChangeFiles.Listing listing = recorded.isEmpty() ? files::visitAfter : files::visitRecentAfter;
+listing.visitAfter(recorded.last(), file -> {
             more.add(file);
             return true;
         });
         return new StoredHistory(listed, more);
     }
 
-    /** Makes the next update read all names, and so notice files that were deleted. */
+    /** How many files of changes it has read. */
+public long files() { return recorded.files(); }
+
+/** Makes the next update read all names, and so notice files that were deleted. */
     public StoredHistory withoutFiles() {
         return new StoredHistory(points, new RecordedRevisions());
     }

@@ -223,10 +223,9 @@ public final class ClusterRecorder {
     }
 
     private void standBy(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
-        if (!turn.hasCome(unsavedFor(), parts.interval()) && !recordsHere) {
-            return;
-        }
-        saved.refresh();
+        if (!isNeeded(turn)) { return; }
+saved.refreshRecent();
+if (isNeeded(turn)) { saved.refresh(); }
         times.saved(saved.revision());
         behind = unsavedFor();
         boolean goesOn = recordsHere && turn.eligible();
@@ -237,7 +236,9 @@ public final class ClusterRecorder {
         }
     }
 
-    private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+    private boolean isNeeded(RecorderTurn turn) { return recordsHere || turn.hasCome(unsavedFor(), parts.interval()); }
+
+private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
         ChangeSource.Position position = member.position();
         saved.takeOver(position);
         while (saved.revision() < ofMember && saved.isTooFarBehind(position)) {

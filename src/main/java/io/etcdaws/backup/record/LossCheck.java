@@ -33,12 +33,12 @@ final class LossCheck {
         boolean asBefore = base.isPresent()
                 && snapshots.readable(base.get().id()).isPresent()
                 // From one revision earlier, so that the last file that was checked must still be there.
-                && (saved == checked || reachedFrom(Math.max(base.get().revision(), checked - 1)) >= saved);
+                && (saved == checked || reachedFrom(Math.max(base.get().revision(), checked - 1), files::visitRecentAfter) >= saved);
         if (!asBefore) {
             Optional<SnapshotId> newest = snapshots.newest(files.cluster(), Instant.MAX);
             base = Optional.empty();
             Optional<Snapshot> found = newest.isEmpty() ? Optional.empty() : snapshots.find(newest.get());
-            long reached = found.isEmpty() ? 0 : reachedFrom(found.get().revision());
+            long reached = found.isEmpty() ? 0 : reachedFrom(found.get().revision(), files::visitAfter);
             if (reached < saved) {
                 return OptionalLong.of(reached + 1);
             }
@@ -48,9 +48,9 @@ final class LossCheck {
         return OptionalLong.empty();
     }
 
-    private long reachedFrom(long revision) throws IOException {
+    private static long reachedFrom(long revision, ChangeFiles.Listing listing) throws IOException {
         RecordedRevisions recorded = new RecordedRevisions();
-        files.visitAfter(revision, file -> {
+        listing.visitAfter(revision, file -> {
             recorded.add(file);
             return true;
         });

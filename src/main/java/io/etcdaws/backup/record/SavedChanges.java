@@ -78,11 +78,12 @@ final class SavedChanges {
             return;
         }
         readSnapshotRevision();
-        newest = files.lastAfter(snapshotRevision, any -> true);
-        if (newest.isEmpty()) {
-            newest = files.lastAfter(0, any -> true);
-        }
-    }
+        newest = files.lastNear(snapshotRevision); }
+
+/** The same if the store has a cheaper way, which may miss files. */
+void refreshRecent() throws IOException {
+if (newest.isPresent() && files.hasRecentNames()) { newest = files.lastRecentAfter(revision(), any -> true).or(() -> newest); }
+}
 
     private void readSnapshotRevision() throws IOException {
         Optional<SnapshotId> id = snapshots.newest(files.cluster(), Instant.MAX);
@@ -237,7 +238,7 @@ final class SavedChanges {
 
     /** Whether a node to which this one yields has saved some of the changes that this one wrote last, or later ones. */
     boolean hasRival(RecorderTurn turn) throws IOException {
-        return files.lastAfter(own.element().first() - 1, file -> !own.contains(file) && turn.yieldsTo(file))
+        return files.lastRecentAfter(own.element().first() - 1, file -> !own.contains(file) && turn.yieldsTo(file))
                 .isPresent();
     }
 }

@@ -5,7 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -58,7 +58,14 @@ public record ChangeFile(long first, long last, Instant at, int rank, boolean ga
         return !gap && first <= revision + 1 && revision < last;
     }
 
-    /** The same, with another first revision. */
+    /** Whether these files and gaps, in their order, name each revision from the next one to their last. */
+public static boolean followWithoutHole(List<ChangeFile> files, long revision) {
+long reached = revision;
+for (ChangeFile file : files) { if (file.first > reached + 1) { return false; } reached = file.last; }
+return true;
+}
+
+/** The same, with another first revision. */
     public ChangeFile from(long revision) {
         return new ChangeFile(revision, last, at, rank, gap);
     }
@@ -69,6 +76,7 @@ public record ChangeFile(long first, long last, Instant at, int rank, boolean ga
     }
 
     private static String padded(long revision) {
-        return String.format(Locale.ROOT, "%019d", revision);
+        String digits = Long.toString(revision);
+return "0".repeat(Math.max(0, 19 - digits.length())) + digits;
     }
 }

@@ -13,10 +13,12 @@ public final class RecordedRevisions {
     private final List<Run> runs = new ArrayList<>();
     private long first = Long.MAX_VALUE;
     private long last;
+private long files;
 
     /** Adds a file or a gap. They come in the order of their last revision, as the store lists them. */
     public void add(ChangeFile file) {
-        first = Math.min(first, file.first());
+        files++;
+first = Math.min(first, file.first());
         last = Math.max(last, file.last());
         if (file.gap()) {
             return;
@@ -49,10 +51,13 @@ public final class RecordedRevisions {
         copy.runs.addAll(runs);
         copy.first = first;
         copy.last = last;
+copy.files = files;
         return copy;
     }
 
-    public boolean isEmpty() {
+    public long files() { return files; }
+
+public boolean isEmpty() {
         return last == 0;
     }
 

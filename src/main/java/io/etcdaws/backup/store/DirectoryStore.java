@@ -24,19 +24,27 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Files below a directory, readable by their owner only. For laptops, tests, and file systems that all nodes share. */
-public record DirectoryStore(Path root) implements SnapshotStore {
+public final class DirectoryStore implements SnapshotStore {
     private static final String UNFINISHED = ".unfinished-";
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    /** The files below this directory, which is created if necessary. */
-    public DirectoryStore {
-        root = root.toAbsolutePath().normalize();
+    /** No write takes that long. */
+private static final Duration UNTIL_ABANDONED = Duration.ofDays(1);
+
+private final Path root;
+private final Map<Path, Instant> sweptAt = new ConcurrentHashMap<>();
+
+/** The files below this directory, which is created if necessary. */
+    public DirectoryStore(Path root) { this.root = root.toAbsolutePath().normalize();
     }
 
     @Override
@@ -85,7 +93,8 @@ public record DirectoryStore(Path root) implements SnapshotStore {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(directory))) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
-                if (name.compareTo(after) > 0 && !name.contains(UNFINISHED) && first.add(name) && first.size() > most) {
+                boolean fits = first.size() < most || name.compareTo(first.last()) < 0;
+if (fits && name.compareTo(after) > 0 && !name.contains(UNFINISHED) && first.add(name) && first.size() > most) {
                     first.pollLast();
                 }
             }
@@ -97,7 +106,21 @@ public record DirectoryStore(Path root) implements SnapshotStore {
         return List.copyOf(first);
     }
 
-    /** At the top, one that cannot be read belongs to somebody else. */
+    /** Each page reads the whole directory, so only the heap limits it. */
+@Override
+public int pageSize() { return 40_000; }
+
+@Override
+public void noteRecent(String directory, String name) { recentIn(directory).add(name); }
+
+@Override
+public Optional<List<String>> recentAfter(String directory, String after) { return recentIn(directory).after(after); }
+
+private RecentNames recentIn(String directory) {
+return new RecentNames(root.resolve("@recent").resolve(directory.replaceFirst("^@", "")), root.resolve(directory));
+}
+
+/** At the top, one that cannot be read belongs to somebody else. */
     @Override
     public List<String> directories(String parent) throws IOException {
         try (Stream<Path> children = Files.list(root.resolve(parent))) {
@@ -170,7 +193,7 @@ public record DirectoryStore(Path root) implements SnapshotStore {
     }
 
     /** Java's message would only be the path. */
-    private static void createDirectories(Path directory) throws IOException {
+    static void createDirectories(Path directory) throws IOException {
         try {
             Files.createDirectories(directory, OWNER_ONLY);
         } catch (FileAlreadyExistsException e) {
@@ -178,9 +201,11 @@ public record DirectoryStore(Path root) implements SnapshotStore {
         }
     }
 
-    /** Deletes the temporary files of killed writers. No write takes a whole day. */
-    private static void deleteAbandoned(Path directory) throws IOException {
-        Instant dayAgo = Instant.now().minus(Duration.ofDays(1));
+    /** Deletes the temporary files of killed writers. That reads all names, so it is done once a day. */
+private void deleteAbandoned(Path directory) throws IOException {
+        Instant dayAgo = Instant.now().minus(UNTIL_ABANDONED);
+if (sweptAt.getOrDefault(directory, Instant.MIN).isAfter(dayAgo)) { return; }
+sweptAt.put(directory, Instant.now());
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED + "*")) {
             for (Path file : files) {
                 if (Files.getLastModifiedTime(file).toInstant().isBefore(dayAgo)) {
