@@ -106,17 +106,20 @@ public final class Backup {
     }
 
     /** A warning if the group has snapshots but no changes, as in a copy of its directory alone. */
-public Optional<String> absentChanges() {
-try {
-if (!snapshots.recordedClusters().isEmpty() || !snapshots.group().exists()) { return Optional.empty(); }
-} catch (IOException e) {
-return Optional.empty(); // The failure is reported when the files are read.
-}
-return Optional.of("This backup has no recorded changes, so only its snapshots are used. If it is a copy of LOCATION/GROUP,"
-+ " also copy LOCATION/@changes/GROUP to " + snapshots.placeOfChanges());
-}
+    public Optional<String> absentChanges() {
+        try {
+            if (!snapshots.recordedClusters().isEmpty() || !snapshots.group().exists()) {
+                return Optional.empty();
+            }
+        } catch (IOException e) {
+            return Optional.empty(); // The failure is reported when the files are read.
+        }
+        return Optional.of(
+                "This backup has no recorded changes, so only its snapshots are used. If it is a copy of LOCATION/GROUP,"
+                        + " also copy LOCATION/@changes/GROUP to " + snapshots.placeOfChanges());
+    }
 
-// How a moment is reached.
+    // How a moment is reached.
 
     /** Finds the revisions of times in one cluster. A quorum has confirmed the present revision since {@code now}. */
     public RevisionFinder finder(ClusterId cluster, Instant now, Optional<Long> present) throws IOException {

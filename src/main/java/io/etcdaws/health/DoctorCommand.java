@@ -69,12 +69,14 @@ public final class DoctorCommand implements Query {
                 checks.add(compared);
             });
             boolean hasV2Keys = V2Keys.exist(session, seen);
-if (hasV2Keys) { checks.add(Check.warning("v2 keys", V2Keys.FINDING, V2Keys.FIX)); }
-EtcdData data = settings.dataDirectory().data();
+            if (hasV2Keys) {
+                checks.add(Check.warning("v2 keys", V2Keys.FINDING, V2Keys.FIX));
+            }
+            EtcdData data = settings.dataDirectory().data();
             session.invocation()
                     .value(UPGRADE_TO)
-                    .ifPresent(version ->
-                            checks.addAll(Upgrade.to(version, seen, data.optionsOfEtcd(), hasV2Keys || data.hasV2Keys())));
+                    .ifPresent(version -> checks.addAll(
+                            Upgrade.to(version, seen, data.optionsOfEtcd(), hasV2Keys || data.hasV2Keys())));
             return report(ClusterVerdict.of(seen), checks);
         } catch (CommandFailed e) {
             return report(UNOBSERVED, List.of(failed(e)));

@@ -42,8 +42,8 @@ public final class StoredHistory {
         }
         RecordedRevisions more = recorded.copy();
         ChangeFiles files = snapshots.changesOf(cluster);
-ChangeFiles.Listing listing = recorded.isEmpty() ? files::visitAfter : files::visitRecentAfter;
-listing.visitAfter(recorded.last(), file -> {
+        ChangeFiles.Listing listing = recorded.isEmpty() ? files::visitAfter : files::visitRecentAfter;
+        listing.visitAfter(recorded.last(), file -> {
             more.add(file);
             return true;
         });
@@ -51,9 +51,11 @@ listing.visitAfter(recorded.last(), file -> {
     }
 
     /** How many files of changes it has read. */
-public long files() { return recorded.files(); }
+    public long files() {
+        return recorded.files();
+    }
 
-/** Makes the next update read all names, and so notice files that were deleted. */
+    /** Makes the next update read all names, and so notice files that were deleted. */
     public StoredHistory withoutFiles() {
         return new StoredHistory(points, new RecordedRevisions());
     }

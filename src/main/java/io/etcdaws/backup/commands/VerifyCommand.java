@@ -86,8 +86,11 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
                             ? plan.snapshots()
                                     .drill(plan.snapshot(), drill, plan.seen().get())
                             : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
-            Report report = Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
-return plan.seen().isPresent() ? V2Keys.addTo(report, session, plan.seen().get()) : report;
+            Report report =
+                    Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+            return plan.seen().isPresent()
+                    ? V2Keys.addTo(report, session, plan.seen().get())
+                    : report;
         } catch (Drill.Skipped e) {
             throw new CommandFailed(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }

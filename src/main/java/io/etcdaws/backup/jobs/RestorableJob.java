@@ -26,9 +26,9 @@ public record RestorableJob(BackupParts parts) implements BackupJob<RestorableJo
     private static final Duration WHILE_SNAPSHOT_IS_AWAITED = Duration.ofSeconds(15);
 
     /** A day has fewer. More files are read less often, so that the work does not grow with the retention. */
-private static final int FILES_PER_FULL_READ = 20_000;
+    private static final int FILES_PER_FULL_READ = 20_000;
 
-/** Stands in for the first report, so that a recorder which never makes one is noticed. */
+    /** Stands in for the first report, so that a recorder which never makes one is noticed. */
     private static final RecorderState NO_REPORT =
             new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
 
@@ -117,7 +117,11 @@ private static final int FILES_PER_FULL_READ = 20_000;
                 .orElse(StoredHistory.NONE)
                 .update(parts.store().snapshots(occasion.seen()), heard.cluster());
         Instant now = parts.clock().instant();
-        Read read = new Read(history, heard, now, nextFull.orElse(now.plus(BETWEEN_FULL_READS.multipliedBy(1 + history.files() / FILES_PER_FULL_READ))));
+        Read read = new Read(
+                history,
+                heard,
+                now,
+                nextFull.orElse(now.plus(BETWEEN_FULL_READS.multipliedBy(1 + history.files() / FILES_PER_FULL_READ))));
         return state -> new State(state.heard(), Optional.of(read), state.health());
     }
 

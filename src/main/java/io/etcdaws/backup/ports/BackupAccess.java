@@ -72,14 +72,17 @@ public final class BackupAccess implements RestorePorts.Stores {
         if (!url.asGroup().map(StoredGroup::toString).equals(Optional.of(group.toString()))) {
             session.terminal().errors().println(from.get() + " has one group: " + group);
         }
-        return opened(group.snapshots(), Optional.empty()); }
+        return opened(group.snapshots(), Optional.empty());
+    }
 
-/** The location of a cluster that serves is no copy, and its nodes report on the recording themselves. */
-private Opened opened(Snapshots snapshots, Optional<Observation> seen) {
-Backup backup = new Backup(snapshots);
-if (seen.filter(it -> it.clusters().serves()).isEmpty()) { backup.absentChanges().ifPresent(session.terminal().errors()::println); }
-return new Opened(backup, seen);
-}
+    /** The location of a cluster that serves is no copy, and its nodes report on the recording themselves. */
+    private Opened opened(Snapshots snapshots, Optional<Observation> seen) {
+        Backup backup = new Backup(snapshots);
+        if (seen.filter(it -> it.clusters().serves()).isEmpty()) {
+            backup.absentChanges().ifPresent(session.terminal().errors()::println);
+        }
+        return new Opened(backup, seen);
+    }
 
     /** Elsewhere than on an instance, the failure names the option that works there. */
     public Observation observe() throws CommandFailed {

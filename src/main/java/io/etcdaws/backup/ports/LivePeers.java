@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** Asks the real members for a restore. */
 record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements RestorePorts.Peers {
-private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
+    private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
     private static final Logger log = LoggerFactory.getLogger(LivePeers.class);
     private static final Duration PROBE = Duration.ofSeconds(2);
 
@@ -89,28 +89,33 @@ private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
 
     @Override
     public Optional<Quota> quota() {
-return configuredQuota().or(() -> cluster.lastSeen().flatMap(this::reportedQuota));
-}
+        return configuredQuota().or(() -> cluster.lastSeen().flatMap(this::reportedQuota));
+    }
 
-private static Optional<Quota> configuredQuota() {
-try {
-return EnvironmentFile.read(SETTINGS_OF_ETCD).assignments().stream().filter(it -> it.name().equals(Quota.VARIABLE))
-.map(it -> Quota.parse(it.value())).reduce((earlier, last) -> last);
-} catch (ConfigurationException e) {
-log.debug("the settings of etcd do not show its quota: {}", e.getMessage());
-return Optional.empty();
-}
-}
+    private static Optional<Quota> configuredQuota() {
+        try {
+            return EnvironmentFile.read(SETTINGS_OF_ETCD).assignments().stream()
+                    .filter(it -> it.name().equals(Quota.VARIABLE))
+                    .map(it -> Quota.parse(it.value()))
+                    .reduce((earlier, last) -> last);
+        } catch (ConfigurationException e) {
+            log.debug("the settings of etcd do not show its quota: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
 
-/** The member with the smallest quota stops all writes. */
-private Optional<Quota> reportedQuota(Observation seen) {
-return seen.peers().entrySet().stream().filter(peer -> peer.getValue() instanceof PeerState.Serving)
-.flatMapToLong(peer -> EtcdException.await(client.quota(cluster.endpoint(peer.getKey()))).stream())
-.boxed().min(Long::compare).map(Quota::new);
-}
+    /** The member with the smallest quota stops all writes. */
+    private Optional<Quota> reportedQuota(Observation seen) {
+        return seen.peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof PeerState.Serving)
+                .flatMapToLong(peer -> EtcdException.await(client.quota(cluster.endpoint(peer.getKey()))).stream())
+                .boxed()
+                .min(Long::compare)
+                .map(Quota::new);
+    }
 
-@Override
-public void endOldAlarms(Observation seen) {
+    @Override
+    public void endOldAlarms(Observation seen) {
         try {
             MemberId own = seen.identity().orElseThrow().member();
             EtcdException.await(

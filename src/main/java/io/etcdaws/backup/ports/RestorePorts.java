@@ -60,8 +60,8 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         Confirmer confirmer(Observation observation);
 
-/** The quota that etcd is set up with on this node, or else that of a member that serves; empty if neither is known. */
-Optional<Quota> quota();
+        /** The quota that etcd is set up with on this node, or else that of a member that serves; empty if neither is known. */
+        Optional<Quota> quota();
 
         /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
         void endOldAlarms(Observation observation);

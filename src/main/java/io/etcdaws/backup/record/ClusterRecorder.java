@@ -223,9 +223,13 @@ public final class ClusterRecorder {
     }
 
     private void standBy(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
-        if (!isNeeded(turn)) { return; }
-saved.refreshRecent();
-if (isNeeded(turn)) { saved.refresh(); }
+        if (!isNeeded(turn)) {
+            return;
+        }
+        saved.refreshRecent();
+        if (isNeeded(turn)) {
+            saved.refresh();
+        }
         times.saved(saved.revision());
         behind = unsavedFor();
         boolean goesOn = recordsHere && turn.eligible();
@@ -236,9 +240,11 @@ if (isNeeded(turn)) { saved.refresh(); }
         }
     }
 
-    private boolean isNeeded(RecorderTurn turn) { return recordsHere || turn.hasCome(unsavedFor(), parts.interval()); }
+    private boolean isNeeded(RecorderTurn turn) {
+        return recordsHere || turn.hasCome(unsavedFor(), parts.interval());
+    }
 
-private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+    private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
         ChangeSource.Position position = member.position();
         saved.takeOver(position);
         while (saved.revision() < ofMember && saved.isTooFarBehind(position)) {

@@ -33,7 +33,8 @@ final class LossCheck {
         boolean asBefore = base.isPresent()
                 && snapshots.readable(base.get().id()).isPresent()
                 // From one revision earlier, so that the last file that was checked must still be there.
-                && (saved == checked || reachedFrom(Math.max(base.get().revision(), checked - 1), files::visitRecentAfter) >= saved);
+                && (saved == checked
+                        || reachedFrom(Math.max(base.get().revision(), checked - 1), files::visitRecentAfter) >= saved);
         if (!asBefore) {
             Optional<SnapshotId> newest = snapshots.newest(files.cluster(), Instant.MAX);
             base = Optional.empty();

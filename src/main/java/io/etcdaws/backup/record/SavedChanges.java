@@ -78,12 +78,15 @@ final class SavedChanges {
             return;
         }
         readSnapshotRevision();
-        newest = files.lastNear(snapshotRevision); }
+        newest = files.lastNear(snapshotRevision);
+    }
 
-/** The same if the store has a cheaper way, which may miss files. */
-void refreshRecent() throws IOException {
-if (newest.isPresent() && files.hasRecentNames()) { newest = files.lastRecentAfter(revision(), any -> true).or(() -> newest); }
-}
+    /** The same if the store has a cheaper way, which may miss files. */
+    void refreshRecent() throws IOException {
+        if (newest.isPresent() && files.hasRecentNames()) {
+            newest = files.lastRecentAfter(revision(), any -> true).or(() -> newest);
+        }
+    }
 
     private void readSnapshotRevision() throws IOException {
         Optional<SnapshotId> id = snapshots.newest(files.cluster(), Instant.MAX);

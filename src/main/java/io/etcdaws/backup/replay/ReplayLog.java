@@ -57,7 +57,8 @@ public final class ReplayLog implements ChangeListener, Closeable {
             Path dataDirectory, DatabaseFile snapshot, FetchedChanges changes, Optional<RecordedHash> hash)
             throws IOException {
         long compacted = hash.map(RecordedHash::compacted).orElse(-1L);
-Map<Long, Long> corrections; try (ReplayLog first = new ReplayLog(dataDirectory, snapshot, Map.of())) {
+        Map<Long, Long> corrections;
+        try (ReplayLog first = new ReplayLog(dataDirectory, snapshot, Map.of())) {
             first.add(snapshot, changes);
             corrections = first.leases.corrections(snapshot);
             if (corrections.isEmpty()) {
@@ -72,19 +73,19 @@ Map<Long, Long> corrections; try (ReplayLog first = new ReplayLog(dataDirectory,
     }
 
     /** Continues such a log with a compaction of all history. */
-static void writeCompaction(Path dataDirectory, DatabaseFile snapshot) throws IOException {
-try (ReplayLog only = new ReplayLog(dataDirectory, snapshot, Map.of())) {
-only.endAlarms(snapshot);
-only.finish(snapshot.revision());
-}
-}
+    static void writeCompaction(Path dataDirectory, DatabaseFile snapshot) throws IOException {
+        try (ReplayLog only = new ReplayLog(dataDirectory, snapshot, Map.of())) {
+            only.endAlarms(snapshot);
+            only.finish(snapshot.revision());
+        }
+    }
 
-private void add(DatabaseFile snapshot, FetchedChanges changes) throws IOException {
-endAlarms(snapshot);
-changes.read(snapshot.revision(), this);
-}
+    private void add(DatabaseFile snapshot, FetchedChanges changes) throws IOException {
+        endAlarms(snapshot);
+        changes.read(snapshot.revision(), this);
+    }
 
-private void endAlarms(DatabaseFile snapshot) throws IOException {
+    private void endAlarms(DatabaseFile snapshot) throws IOException {
         snapshot.visit("alarm", (alarm, nothing) -> {
             endAlarm(ProtobufReader.of(alarm));
             return true;
@@ -174,15 +175,12 @@ private void endAlarms(DatabaseFile snapshot) throws IOException {
     }
 
     /** Compacts up to a revision, unless it is negative. */
-private long finish(long compacted) throws IOException {
+    private long finish(long compacted) throws IOException {
         endRevision();
         if (compacted >= 0) {
             append(
                     Field.INTERNAL_RAFT_REQUEST_COMPACTION,
-                    new ProtobufWriter()
-                            .number(
-                                    Field.COMPACTION_REQUEST_REVISION,
-                                    compacted));
+                    new ProtobufWriter().number(Field.COMPACTION_REQUEST_REVISION, compacted));
         }
         log.commit();
         return log.index();

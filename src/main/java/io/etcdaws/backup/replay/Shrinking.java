@@ -11,24 +11,30 @@ import java.nio.file.Path;
 
 /** Compacts and defragments a copy of a database. As in a {@link Replay}, its etcd never leads, so no lease expires. */
 public final class Shrinking {
-private Shrinking() {}
+    private Shrinking() {}
 
-/**
- * Returns a database with the same keys and revision, but without history or free space.
- *
- * @param directory for the result; it must not exist
- */
-public static Path copyOf(Path original, EtcdTool tool, Path directory) throws IOException, Drill.Skipped {
-Path program = ScratchEtcd.installedEtcd();
-ScratchEtcd.requireMemory(Files.size(original));
-long revision = Replay.revisionOf(original);
-tool.restoreWithoutQuorum(original, directory);
-Path database = directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
-try (DatabaseFile file = new DatabaseFile(database)) { ReplayLog.writeCompaction(directory, file); }
-try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) { etcd.awaitCompaction(revision); }
-tool.defragment(directory);
-ScratchDirectory.deleteTree(directory.resolve("member/wal"));
-if (Replay.revisionOf(database) != revision) { throw new IOException("the compaction has changed its revision"); }
-return database;
-}
+    /**
+     * Returns a database with the same keys and revision, but without history or free space.
+     *
+     * @param directory for the result; it must not exist
+     */
+    public static Path copyOf(Path original, EtcdTool tool, Path directory) throws IOException, Drill.Skipped {
+        Path program = ScratchEtcd.installedEtcd();
+        ScratchEtcd.requireMemory(Files.size(original));
+        long revision = Replay.revisionOf(original);
+        tool.restoreWithoutQuorum(original, directory);
+        Path database = directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            ReplayLog.writeCompaction(directory, file);
+        }
+        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
+            etcd.awaitCompaction(revision);
+        }
+        tool.defragment(directory);
+        ScratchDirectory.deleteTree(directory.resolve("member/wal"));
+        if (Replay.revisionOf(database) != revision) {
+            throw new IOException("the compaction has changed its revision");
+        }
+        return database;
+    }
 }

@@ -53,8 +53,10 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
             }
             try {
                 Preparation preparation = new Preparation(ports, tool, workspace, node.policy(), replay);
-Preparation.Database database = preparation.database(source, lines);
-if (source.changes().isPresent()) { preparation.fitQuota(database, source, lines); }
+                Preparation.Database database = preparation.database(source, lines);
+                if (source.changes().isPresent()) {
+                    preparation.fitQuota(database, source, lines);
+                }
                 planner.requireLatest(database.data(), seen);
                 return finish(database, lines);
             } catch (IOException e) {

@@ -64,7 +64,7 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Moment un
     private Optional<Source> latest(SnapshotStore store, String group) throws IOException, CommandFailed {
         Backup backup = new Backup(Snapshots.of(store, group));
         backup.absentChanges().ifPresent(ports.operator()::warn);
-List<Source> stored = Source.allIn(backup);
+        List<Source> stored = Source.allIn(backup);
         KnownData known = new KnownData(
                 stored.stream().map(Source::candidate).toList(), backup.unreadable(), backup.unlisted(), List.of());
         Moment moment = stored.isEmpty()

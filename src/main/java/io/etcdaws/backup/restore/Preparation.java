@@ -42,7 +42,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
     Prepared prepare(Source source, long highestRevision, Node self) throws IOException, CommandFailed {
         List<String> findings = new ArrayList<>();
         Database database = database(source, findings);
-fitQuota(database, source, findings);
+        fitQuota(database, source, findings);
         Candidate data = database.data();
         long size = Files.size(database.file());
         long revision = data.version().revision();
@@ -68,12 +68,17 @@ fitQuota(database, source, findings);
     }
 
     /** See {@link QuotaFit}. */
-void fitQuota(Database database, Source source, List<String> findings) throws IOException {
-OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
-new QuotaFit(ports.operator(), tool, workspace, ExpectedQuota.of(ports.peers().quota(), ofSnapshot)).apply(database.file(), findings);
-}
+    void fitQuota(Database database, Source source, List<String> findings) throws IOException {
+        OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
+        new QuotaFit(
+                        ports.operator(),
+                        tool,
+                        workspace,
+                        ExpectedQuota.of(ports.peers().quota(), ofSnapshot))
+                .apply(database.file(), findings);
+    }
 
-private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
+    private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
         SnapshotFile file = fetch(source);
         source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         Candidate data = source.candidate();

@@ -17,31 +17,35 @@ import java.util.List;
 /** Keeps a restored database below etcd's quota. A replay brings back history that the cluster had compacted, so its result can be far larger. */
 record QuotaFit(RestorePorts.Operator operator, EtcdTool tool, Workspace workspace, ExpectedQuota quota) {
 
-/** Replaces the file with a smaller one if necessary, and adds what the operator should know to the findings. */
-void apply(Path database, List<String> findings) throws IOException {
-if (quota.isTightFor(sizeOf(database))) {
-findings.add(shrink(database));
-quota.warning(sizeOf(database)).ifPresent(findings::add);
-}
-}
+    /** Replaces the file with a smaller one if necessary, and adds what the operator should know to the findings. */
+    void apply(Path database, List<String> findings) throws IOException {
+        if (quota.isTightFor(sizeOf(database))) {
+            findings.add(shrink(database));
+            quota.warning(sizeOf(database)).ifPresent(findings::add);
+        }
+    }
 
-/** A failure does not end the restore, because a cluster that only serves reads is better than none. */
-private String shrink(Path database) throws IOException {
-long before = sizeOf(database);
-Path directory = workspace.file("shrinking");
-try {
-workspace.requireRoom("that", before);
-Path smaller = operator.progress("Compacting the database").during(() -> Shrinking.copyOf(database, tool, directory));
-Files.move(smaller, database, StandardCopyOption.ATOMIC_MOVE);
-return "Compacted and defragmented the database for etcd's quota, from " + Describe.megabytes(before) + " to " + Describe.megabytes(sizeOf(database));
-} catch (IOException | Drill.Skipped e) {
-return "The database was not compacted, because " + e.getMessage();
-} finally {
-ScratchDirectory.deleteTree(directory);
-}
-}
+    /** A failure does not end the restore, because a cluster that only serves reads is better than none. */
+    private String shrink(Path database) throws IOException {
+        long before = sizeOf(database);
+        Path directory = workspace.file("shrinking");
+        try {
+            workspace.requireRoom("that", before);
+            Path smaller = operator.progress("Compacting the database")
+                    .during(() -> Shrinking.copyOf(database, tool, directory));
+            Files.move(smaller, database, StandardCopyOption.ATOMIC_MOVE);
+            return "Compacted and defragmented the database for etcd's quota, from " + Describe.megabytes(before)
+                    + " to " + Describe.megabytes(sizeOf(database));
+        } catch (IOException | Drill.Skipped e) {
+            return "The database was not compacted, because " + e.getMessage();
+        } finally {
+            ScratchDirectory.deleteTree(directory);
+        }
+    }
 
-private static long sizeOf(Path database) throws IOException {
-try (DatabaseFile file = new DatabaseFile(database)) { return file.size(); }
-}
+    private static long sizeOf(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return file.size();
+        }
+    }
 }

@@ -59,13 +59,18 @@ public record ChangeFile(long first, long last, Instant at, int rank, boolean ga
     }
 
     /** Whether these files and gaps, in their order, name each revision from the next one to their last. */
-public static boolean followWithoutHole(List<ChangeFile> files, long revision) {
-long reached = revision;
-for (ChangeFile file : files) { if (file.first > reached + 1) { return false; } reached = file.last; }
-return true;
-}
+    public static boolean followWithoutHole(List<ChangeFile> files, long revision) {
+        long reached = revision;
+        for (ChangeFile file : files) {
+            if (file.first > reached + 1) {
+                return false;
+            }
+            reached = file.last;
+        }
+        return true;
+    }
 
-/** The same, with another first revision. */
+    /** The same, with another first revision. */
     public ChangeFile from(long revision) {
         return new ChangeFile(revision, last, at, rank, gap);
     }
@@ -77,6 +82,6 @@ return true;
 
     private static String padded(long revision) {
         String digits = Long.toString(revision);
-return "0".repeat(Math.max(0, 19 - digits.length())) + digits;
+        return "0".repeat(Math.max(0, 19 - digits.length())) + digits;
     }
 }

@@ -13,12 +13,12 @@ public final class RecordedRevisions {
     private final List<Run> runs = new ArrayList<>();
     private long first = Long.MAX_VALUE;
     private long last;
-private long files;
+    private long files;
 
     /** Adds a file or a gap. They come in the order of their last revision, as the store lists them. */
     public void add(ChangeFile file) {
         files++;
-first = Math.min(first, file.first());
+        first = Math.min(first, file.first());
         last = Math.max(last, file.last());
         if (file.gap()) {
             return;
@@ -51,13 +51,15 @@ first = Math.min(first, file.first());
         copy.runs.addAll(runs);
         copy.first = first;
         copy.last = last;
-copy.files = files;
+        copy.files = files;
         return copy;
     }
 
-    public long files() { return files; }
+    public long files() {
+        return files;
+    }
 
-public boolean isEmpty() {
+    public boolean isEmpty() {
         return last == 0;
     }
 

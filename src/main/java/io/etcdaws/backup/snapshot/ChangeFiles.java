@@ -22,7 +22,7 @@ public final class ChangeFiles {
     private static final String SUSPECT = "suspect-";
     private static final int PAGE = 1000;
     private static final int SHORT_PAGE = 10;
-private static final int GROWTH = 16;
+    private static final int GROWTH = 16;
     private static final int LONGEST_REASON_BYTES = 1024;
 
     /** Receives files in the order of their last revision. */
@@ -32,9 +32,11 @@ private static final int GROWTH = 16;
     }
 
     /** Either {@link ChangeFiles#visitAfter} or {@link ChangeFiles#visitRecentAfter}. */
-public interface Listing { void visitAfter(long revision, Visitor visitor) throws IOException; }
+    public interface Listing {
+        void visitAfter(long revision, Visitor visitor) throws IOException;
+    }
 
-/** Writes the bytes of a file. */
+    /** Writes the bytes of a file. */
     public interface Content {
         void writeTo(OutputStream file) throws IOException;
     }
@@ -60,21 +62,33 @@ public interface Listing { void visitAfter(long revision, Visitor visitor) throw
 
     /** Visits the files that have a later revision, a page at a time. Other files in the directory are ignored. */
     public void visitAfter(long revision, Visitor visitor) throws IOException {
-        visitAfter(revision, store.pageSize(), visitor); }
+        visitAfter(revision, store.pageSize(), visitor);
+    }
 
-/**
- * The same for regular checks, at a cost that does not grow with the number of older files. It may end early, or leave out a file that overlaps others.
- */
-public void visitRecentAfter(long revision, Visitor visitor) throws IOException {
-Optional<List<ChangeFile>> recent = store.recentAfter(directory, ChangeFile.after(revision))
-.map(names -> names.stream().flatMap(name -> ChangeFile.parse(name).stream()).toList())
-.filter(files -> ChangeFile.followWithoutHole(files, revision));
-if (recent.isEmpty()) { visitAfter(revision, visitor); return; }
-for (ChangeFile file : recent.get()) { if (!visitor.visit(file)) { return; } }
-}
+    /**
+     * The same for regular checks, at a cost that does not grow with the number of older files. It may end early, or leave out a file that overlaps others.
+     */
+    public void visitRecentAfter(long revision, Visitor visitor) throws IOException {
+        Optional<List<ChangeFile>> recent = store.recentAfter(directory, ChangeFile.after(revision))
+                .map(names -> names.stream()
+                        .flatMap(name -> ChangeFile.parse(name).stream())
+                        .toList())
+                .filter(files -> ChangeFile.followWithoutHole(files, revision));
+        if (recent.isEmpty()) {
+            visitAfter(revision, visitor);
+            return;
+        }
+        for (ChangeFile file : recent.get()) {
+            if (!visitor.visit(file)) {
+                return;
+            }
+        }
+    }
 
-/** Whether {@link #visitRecentAfter} may see less than {@link #visitAfter}. */
-public boolean hasRecentNames() { return store.recentAfter(directory, SUSPECT).isPresent(); }
+    /** Whether {@link #visitRecentAfter} may see less than {@link #visitAfter}. */
+    public boolean hasRecentNames() {
+        return store.recentAfter(directory, SUSPECT).isPresent();
+    }
 
     private void visitAfter(long revision, int pageSize, Visitor visitor) throws IOException {
         String after = ChangeFile.after(revision);
@@ -92,25 +106,33 @@ public boolean hasRecentNames() { return store.recentAfter(directory, SUSPECT).i
     }
 
     /** The last of the selected files that have a later revision. */
-    public Optional<ChangeFile> lastAfter(long revision, Predicate<ChangeFile> selected) throws IOException { return last(this::visitAfter, revision, selected); }
+    public Optional<ChangeFile> lastAfter(long revision, Predicate<ChangeFile> selected) throws IOException {
+        return last(this::visitAfter, revision, selected);
+    }
 
-/** The same among those of {@link #visitRecentAfter}. */
-public Optional<ChangeFile> lastRecentAfter(long revision, Predicate<ChangeFile> selected) throws IOException { return last(this::visitRecentAfter, revision, selected); }
+    /** The same among those of {@link #visitRecentAfter}. */
+    public Optional<ChangeFile> lastRecentAfter(long revision, Predicate<ChangeFile> selected) throws IOException {
+        return last(this::visitRecentAfter, revision, selected);
+    }
 
-/** The last file of all. The search goes back from a revision in growing steps, so that it lists few of the older files. */
-public Optional<ChangeFile> lastNear(long revision) throws IOException {
-long after = Math.max(0, revision - 1);
-Optional<ChangeFile> last = lastAfter(after, any -> true);
-if (last.isPresent() || !exist()) { return last; }
-for (long step = PAGE; last.isEmpty() && after > 0; step = Math.min(step, after / GROWTH + 1) * GROWTH) {
-after = Math.max(0, after - step);
-last = lastAfter(after, any -> true);
-}
-return last;
-}
+    /** The last file of all. The search goes back from a revision in growing steps, so that it lists few of the older files. */
+    public Optional<ChangeFile> lastNear(long revision) throws IOException {
+        long after = Math.max(0, revision - 1);
+        Optional<ChangeFile> last = lastAfter(after, any -> true);
+        if (last.isPresent() || !exist()) {
+            return last;
+        }
+        for (long step = PAGE; last.isEmpty() && after > 0; step = Math.min(step, after / GROWTH + 1) * GROWTH) {
+            after = Math.max(0, after - step);
+            last = lastAfter(after, any -> true);
+        }
+        return last;
+    }
 
-private static Optional<ChangeFile> last(Listing listing, long revision, Predicate<ChangeFile> selected) throws IOException {
-AtomicReference<Optional<ChangeFile>> last = new AtomicReference<>(Optional.empty()); listing.visitAfter(revision, file -> {
+    private static Optional<ChangeFile> last(Listing listing, long revision, Predicate<ChangeFile> selected)
+            throws IOException {
+        AtomicReference<Optional<ChangeFile>> last = new AtomicReference<>(Optional.empty());
+        listing.visitAfter(revision, file -> {
             if (selected.test(file)) {
                 last.set(Optional.of(file));
             }
@@ -146,13 +168,14 @@ AtomicReference<Optional<ChangeFile>> last = new AtomicReference<>(Optional.empt
     public void write(ChangeFile file, Content content) throws IOException {
         try (SnapshotStore.Upload upload = store.create(directory + file)) {
             content.writeTo(upload);
-            upload.commit(); }
-store.noteRecent(directory, file.toString());
+            upload.commit();
+        }
+        store.noteRecent(directory, file.toString());
     }
 
     public void writeGap(ChangeFile gap, String reason) throws IOException {
         store.writeText(directory + gap, reason + "\n");
-store.noteRecent(directory, gap.toString());
+        store.noteRecent(directory, gap.toString());
     }
 
     /** Why the revisions of a gap were not recorded, for people. */

@@ -49,7 +49,8 @@ public record Snapshot(
         List<SnapshotMember> members,
         boolean beforeRestore,
         Provenance provenance,
-        List<Evidence> times, OptionalLong quota) {
+        List<Evidence> times,
+        OptionalLong quota) {
     /** {@code takenAt} is read before the data, and S3 rounds it down. */
     private static final Duration AFTER_TAKEN_AT = Duration.ofSeconds(2);
 
@@ -79,7 +80,18 @@ public record Snapshot(
             String sha256,
             String etcdVersion,
             List<SnapshotMember> members) {
-        this(id, takenAt, revision, size, sha256, etcdVersion, members, false, Provenance.UNKNOWN, List.of(), OptionalLong.empty());
+        this(
+                id,
+                takenAt,
+                revision,
+                size,
+                sha256,
+                etcdVersion,
+                members,
+                false,
+                Provenance.UNKNOWN,
+                List.of(),
+                OptionalLong.empty());
     }
 
     public boolean isSuspect() {
@@ -96,7 +108,9 @@ public record Snapshot(
                 etcdVersion,
                 members,
                 beforeRestore,
-                provenance.asSuspect(), times, quota);
+                provenance.asSuspect(),
+                times,
+                quota);
     }
 
     /** What it proves about the time of its revision. */
@@ -141,7 +155,7 @@ public record Snapshot(
         provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
         provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
         quota.ifPresent(bytes -> json.addProperty("quota", bytes));
-times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
+        times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
         if (isSuspect()) {
             json.addProperty("suspect", true);
         }
@@ -200,7 +214,8 @@ times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
                             text(json, "agreedAt").map(Instant::parse),
                             new JsonPrimitive(true).equals(json.get("suspect")),
                             confirmationIn(json)),
-                    timesIn(json), text(json, "quota").stream().mapToLong(Long::parseLong).findAny());
+                    timesIn(json),
+                    text(json, "quota").stream().mapToLong(Long::parseLong).findAny());
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {

@@ -91,7 +91,8 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 members,
                 snapshots.marksBeforeRestore(),
                 snapshots.provenanceOf(member),
-                member.times().stream().map(it -> it.orAt(now).orAt(begun)).toList(), member.quota());
+                member.times().stream().map(it -> it.orAt(now).orAt(begun)).toList(),
+                member.quota());
         // If this fails, the data stays: the description may have arrived although its answer did not.
         if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {
             // That description is left from other data.

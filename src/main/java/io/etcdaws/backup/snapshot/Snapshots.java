@@ -107,11 +107,15 @@ public final class Snapshots {
     }
 
     /** For messages: where the changes of all clusters belong. */
-public String placeOfChanges() { return urlOf(ChangeFiles.directoryOf(prefix)); }
+    public String placeOfChanges() {
+        return urlOf(ChangeFiles.directoryOf(prefix));
+    }
 
-private String urlOf(String name) { return store.toString().replaceFirst("/$", "") + "/" + name; }
+    private String urlOf(String name) {
+        return store.toString().replaceFirst("/$", "") + "/" + name;
+    }
 
-/** The names of all snapshots, readable or not, the newest first. */
+    /** The names of all snapshots, readable or not, the newest first. */
     public List<SnapshotId> list() throws IOException {
         return ids(Snapshots::isSnapshot).toList();
     }

@@ -38,13 +38,14 @@ public final class DirectoryStore implements SnapshotStore {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     /** No write takes that long. */
-private static final Duration UNTIL_ABANDONED = Duration.ofDays(1);
+    private static final Duration UNTIL_ABANDONED = Duration.ofDays(1);
 
-private final Path root;
-private final Map<Path, Instant> sweptAt = new ConcurrentHashMap<>();
+    private final Path root;
+    private final Map<Path, Instant> sweptAt = new ConcurrentHashMap<>();
 
-/** The files below this directory, which is created if necessary. */
-    public DirectoryStore(Path root) { this.root = root.toAbsolutePath().normalize();
+    /** The files below this directory, which is created if necessary. */
+    public DirectoryStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
     }
 
     @Override
@@ -94,7 +95,11 @@ private final Map<Path, Instant> sweptAt = new ConcurrentHashMap<>();
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 boolean fits = first.size() < most || name.compareTo(first.last()) < 0;
-if (fits && name.compareTo(after) > 0 && !name.contains(UNFINISHED) && first.add(name) && first.size() > most) {
+                if (fits
+                        && name.compareTo(after) > 0
+                        && !name.contains(UNFINISHED)
+                        && first.add(name)
+                        && first.size() > most) {
                     first.pollLast();
                 }
             }
@@ -107,20 +112,27 @@ if (fits && name.compareTo(after) > 0 && !name.contains(UNFINISHED) && first.add
     }
 
     /** Each page reads the whole directory, so only the heap limits it. */
-@Override
-public int pageSize() { return 40_000; }
+    @Override
+    public int pageSize() {
+        return 40_000;
+    }
 
-@Override
-public void noteRecent(String directory, String name) { recentIn(directory).add(name); }
+    @Override
+    public void noteRecent(String directory, String name) {
+        recentIn(directory).add(name);
+    }
 
-@Override
-public Optional<List<String>> recentAfter(String directory, String after) { return recentIn(directory).after(after); }
+    @Override
+    public Optional<List<String>> recentAfter(String directory, String after) {
+        return recentIn(directory).after(after);
+    }
 
-private RecentNames recentIn(String directory) {
-return new RecentNames(root.resolve("@recent").resolve(directory.replaceFirst("^@", "")), root.resolve(directory));
-}
+    private RecentNames recentIn(String directory) {
+        return new RecentNames(
+                root.resolve("@recent").resolve(directory.replaceFirst("^@", "")), root.resolve(directory));
+    }
 
-/** At the top, one that cannot be read belongs to somebody else. */
+    /** At the top, one that cannot be read belongs to somebody else. */
     @Override
     public List<String> directories(String parent) throws IOException {
         try (Stream<Path> children = Files.list(root.resolve(parent))) {
@@ -202,10 +214,12 @@ return new RecentNames(root.resolve("@recent").resolve(directory.replaceFirst("^
     }
 
     /** Deletes the temporary files of killed writers. That reads all names, so it is done once a day. */
-private void deleteAbandoned(Path directory) throws IOException {
+    private void deleteAbandoned(Path directory) throws IOException {
         Instant dayAgo = Instant.now().minus(UNTIL_ABANDONED);
-if (sweptAt.getOrDefault(directory, Instant.MIN).isAfter(dayAgo)) { return; }
-sweptAt.put(directory, Instant.now());
+        if (sweptAt.getOrDefault(directory, Instant.MIN).isAfter(dayAgo)) {
+            return;
+        }
+        sweptAt.put(directory, Instant.now());
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED + "*")) {
             for (Path file : files) {
                 if (Files.getLastModifiedTime(file).toInstant().isBefore(dayAgo)) {

@@ -18,33 +18,44 @@ import org.slf4j.LoggerFactory;
  * <p>It is only a hint: earlier versions do not write it, and two writers may overwrite each other. So no failure is reported.
  */
 record RecentNames(Path note, Path directory) {
-private static final Logger log = LoggerFactory.getLogger(RecentNames.class);
-private static final int MOST = 400;
+    private static final Logger log = LoggerFactory.getLogger(RecentNames.class);
+    private static final int MOST = 400;
 
-/** The noted files that exist and sort after a text, sorted; empty if there is no note. */
-Optional<List<String>> after(String text) {
-return Optional.of(read()).filter(names -> !names.isEmpty()).map(names -> names.stream()
-.filter(name -> name.compareTo(text) > 0 && name.matches("[\\w.-]+") && Files.exists(directory.resolve(name)))
-.sorted().distinct().toList());
-}
+    /** The noted files that exist and sort after a text, sorted; empty if there is no note. */
+    Optional<List<String>> after(String text) {
+        return Optional.of(read())
+                .filter(names -> !names.isEmpty())
+                .map(names -> names.stream()
+                        .filter(name -> name.compareTo(text) > 0
+                                && name.matches("[\\w.-]+")
+                                && Files.exists(directory.resolve(name)))
+                        .sorted()
+                        .distinct()
+                        .toList());
+    }
 
-void add(String name) {
-List<String> names = new ArrayList<>(read());
-names.add(name);
-String text = String.join("\n", names.subList(Math.max(0, names.size() - MOST), names.size())) + "\n";
-try {
-DirectoryStore.createDirectories(note.resolveSibling(""));
-Files.writeString(note, text, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS);
-} catch (IOException e) {
-log.debug("cannot write {}: {}", note, e.toString());
-}
-}
+    void add(String name) {
+        List<String> names = new ArrayList<>(read());
+        names.add(name);
+        String text = String.join("\n", names.subList(Math.max(0, names.size() - MOST), names.size())) + "\n";
+        try {
+            DirectoryStore.createDirectories(note.resolveSibling(""));
+            Files.writeString(
+                    note,
+                    text,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException e) {
+            log.debug("cannot write {}: {}", note, e.toString());
+        }
+    }
 
-private List<String> read() {
-try {
-return LimitedFile.readText(note, LimitedFile.MIB).lines().toList();
-} catch (IOException e) {
-return List.of();
-}
-}
+    private List<String> read() {
+        try {
+            return LimitedFile.readText(note, LimitedFile.MIB).lines().toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
 }

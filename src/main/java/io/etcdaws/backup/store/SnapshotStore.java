@@ -39,15 +39,19 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /** How many names to ask {@link #listAfter} for at a time. */
-default int pageSize() { return 1000; }
+    default int pageSize() {
+        return 1000;
+    }
 
-/** Notes a new file for {@link #recentAfter}. */
-default void noteRecent(String directory, String name) {}
+    /** Notes a new file for {@link #recentAfter}. */
+    default void noteRecent(String directory, String name) {}
 
-/** A cheaper {@link #listAfter} that may leave out any name; empty if the store has none. */
-default Optional<List<String>> recentAfter(String directory, String after) { return Optional.empty(); }
+    /** A cheaper {@link #listAfter} that may leave out any name; empty if the store has none. */
+    default Optional<List<String>> recentAfter(String directory, String after) {
+        return Optional.empty();
+    }
 
-/** The names of the directories directly in one, sorted. That one ends with a slash, or is empty for the top. */
+    /** The names of the directories directly in one, sorted. That one ends with a slash, or is empty for the top. */
     default List<String> directories(String parent) throws IOException {
         return list(parent).stream()
                 .map(name -> name.substring(parent.length()))

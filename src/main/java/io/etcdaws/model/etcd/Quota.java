@@ -2,12 +2,12 @@ package io.etcdaws.model.etcd;
 
 /** The size at which etcd's database makes the cluster refuse writes. */
 public record Quota(long bytes) {
-public static final String VARIABLE = "ETCD_QUOTA_BACKEND_BYTES";
-public static final Quota DEFAULT = new Quota(2L << 30);
+    public static final String VARIABLE = "ETCD_QUOTA_BACKEND_BYTES";
+    public static final Quota DEFAULT = new Quota(2L << 30);
 
-/** Reads the value of the variable. A negative quota is none. */
-public static Quota parse(String value) {
-long bytes = value.matches("[0-9]{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
-return bytes == 0 ? DEFAULT : new Quota(bytes);
-}
+    /** Reads the value of the variable. A negative quota is none. */
+    public static Quota parse(String value) {
+        long bytes = value.matches("[0-9]{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
+        return bytes == 0 ? DEFAULT : new Quota(bytes);
+    }
 }

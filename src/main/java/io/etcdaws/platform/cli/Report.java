@@ -44,13 +44,13 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
     }
 
     /** Adds a line to the text, and the field {@code warning} to the JSON, which must be an object. */
-public Report withWarning(String warning) {
-JsonObject marked = json.getAsJsonObject().deepCopy();
-marked.addProperty("warning", warning);
-return new Report(text + "warning: " + warning + "\n", marked, exitCode, problem);
-}
+    public Report withWarning(String warning) {
+        JsonObject marked = json.getAsJsonObject().deepCopy();
+        marked.addProperty("warning", warning);
+        return new Report(text + "warning: " + warning + "\n", marked, exitCode, problem);
+    }
 
-Report ofDryRun() {
+    Report ofDryRun() {
         JsonObject marked = json.getAsJsonObject().deepCopy();
         marked.addProperty("dryRun", true);
         return new Report(text + "nothing was changed\n", marked, exitCode, problem);

@@ -60,9 +60,11 @@ public final class DatabaseFile implements Closeable {
     }
 
     /** The bytes that count for etcd's quota. The file may be longer. */
-public long size() { return meta.pages() * meta.pageBytes(); }
+    public long size() {
+        return meta.pages() * meta.pageBytes();
+    }
 
-/** The revision before which the history is deleted, or is being deleted; 0 if it is complete. */
+    /** The revision before which the history is deleted, or is being deleted; 0 if it is complete. */
     public long compacted() throws IOException {
         return Math.max(number("meta", "scheduledCompactRev"), number("meta", "finishedCompactRev"));
     }

@@ -117,9 +117,11 @@ public record EtcdTool(Path program, Runner runner) {
     }
 
     /** Frees the unused space in the database of a data directory that no etcd uses. */
-public void defragment(Path dataDirectory) throws IOException { run(List.of("defrag", "--data-dir=" + dataDirectory)); }
+    public void defragment(Path dataDirectory) throws IOException {
+        run(List.of("defrag", "--data-dir=" + dataDirectory));
+    }
 
-private static List<String> command(Path snapshot, Path target, NewMember member, String otherMembers) {
+    private static List<String> command(Path snapshot, Path target, NewMember member, String otherMembers) {
         return new ArrayList<>(List.of(
                 "snapshot",
                 "restore",

@@ -146,11 +146,14 @@ public final class ScratchProcess implements AutoCloseable {
     /** Until then, the hash of a database without keys includes a part of the compacted history. */
     public void awaitCompaction() throws IOException {
         awaitCompaction(0);
-}
+    }
 
-/** The same for a compaction up to this revision, which etcd may not have begun yet. */
-public void awaitCompaction(long revision) throws IOException {
-awaitDatabase(file -> file.compacted() >= revision && !file.isCompacting(), TIME_TO_COMPACT, "etcd does not finish its compaction");
+    /** The same for a compaction up to this revision, which etcd may not have begun yet. */
+    public void awaitCompaction(long revision) throws IOException {
+        awaitDatabase(
+                file -> file.compacted() >= revision && !file.isCompacting(),
+                TIME_TO_COMPACT,
+                "etcd does not finish its compaction");
     }
 
     public boolean holds(DatabaseCondition condition) {

@@ -31,7 +31,8 @@ public record MemberSnapshot(
         String version,
         long revision,
         InputStream data,
-        List<Evidence> times, OptionalLong quota)
+        List<Evidence> times,
+        OptionalLong quota)
         implements AutoCloseable {
     public MemberSnapshot {
         members = List.copyOf(members);
@@ -53,9 +54,12 @@ public record MemberSnapshot(
                         Stream.of(Evidence.reached(revision, begun)),
                         confirmed.stream().map(at -> Evidence.notPassed(revision, at)))
                 .toList();
-        return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota); }
+        return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota);
+    }
 
-public MemberSnapshot withQuota(OptionalLong bytes) { return new MemberSnapshot(cluster, from, members, version, revision, data, times, bytes); }
+    public MemberSnapshot withQuota(OptionalLong bytes) {
+        return new MemberSnapshot(cluster, from, members, version, revision, data, times, bytes);
+    }
 
     @Override
     public void close() throws IOException {

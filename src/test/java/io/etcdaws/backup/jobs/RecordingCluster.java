@@ -14,6 +14,7 @@ import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
 final class RecordingCluster implements AutoCloseable {
@@ -57,7 +59,10 @@ final class RecordingCluster implements AutoCloseable {
         private Program(String node) {
             seen = observationOf(node);
             jobs.store = store;
-            jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> etcd));
+            Supplier<Object> noHash =
+                    () -> CompletableFuture.failedFuture(new EtcdException(EtcdException.Kind.UNSUPPORTED, "no hash"));
+            jobs.client = JobBench.answering(
+                    MaintenanceClient.class, Map.of("changesOf", () -> etcd, "preload", noHash, "status", noHash));
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
             jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
             jobs.start(new JobRunner.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, limits)));

@@ -153,10 +153,12 @@ final class FakePorts
     }
 
     @Override
-    public Optional<Quota> quota() { return Optional.empty(); }
+    public Optional<Quota> quota() {
+        return Optional.empty();
+    }
 
-@Override
-public MemberSnapshot snapshotOf(Address member) {
+    @Override
+    public MemberSnapshot snapshotOf(Address member) {
         count();
         throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
     }

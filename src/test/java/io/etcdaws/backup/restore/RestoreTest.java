@@ -440,7 +440,9 @@ class RestoreTest {
 
         restore("file://" + directory.resolve("store") + path, false);
 
-        assertTrue(fake.said.lines().findFirst().orElseThrow().contains(restored), fake.said);
+        assertTrue(
+                fake.said.lines().anyMatch(line -> line.startsWith("Data to restore: ") && line.contains(restored)),
+                fake.said);
         assertEquals("restored", inPlace());
     }
 

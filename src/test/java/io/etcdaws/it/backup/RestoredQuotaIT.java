@@ -15,43 +15,49 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A restored cluster takes writes, or the plan says why not. */
 class RestoredQuotaIT extends RecordingTest {
-private static final String QUOTA = "--quota-backend-bytes=" + (16 << 20);
+    private static final String QUOTA = "--quota-backend-bytes=" + (16 << 20);
 
-@ParameterizedTest
-@EnumSource(Etcd.class)
-void historyThatWasCompactedDoesNotFillTheRestoredDatabase(Etcd version) {
-Recorded cluster = recorded(groupOf(1, version, QUOTA).serving());
-KeyClient etcd = cluster.etcd();
-etcd.call("kv/put", KeyClient.put("leased", "value", etcd.grant(3600)));
-for (int write = 1; write <= 480; write++) {
-long revision = etcd.write("key" + write % 5, write + "x".repeat(50_000));
-if (write % 80 == 0) {
-awaitSaved(cluster.files(), revision);
-etcdctl(etcd.node(), "compact --physical " + revision);
-}
-}
-etcdctl(etcd.node(), "del key0");
-JsonObject before = etcd.all();
-awaitSaved(cluster.files(), KeyClient.revisionIn(before));
-kill(cluster.program());
-LabNode next = backedUp(loseAll(cluster.group()));
+    @ParameterizedTest
+    @EnumSource(Etcd.class)
+    void historyThatWasCompactedDoesNotFillTheRestoredDatabase(Etcd version) {
+        Recorded cluster = recorded(groupOf(1, version, QUOTA).serving());
+        KeyClient etcd = cluster.etcd();
+        etcd.call("kv/put", KeyClient.put("leased", "value", etcd.grant(3600)));
+        for (int write = 1; write <= 480; write++) {
+            long revision = etcd.write("key" + write % 5, write + "x".repeat(50_000));
+            if (write % 80 == 0) {
+                awaitSaved(cluster.files(), revision);
+                etcdctl(etcd.node(), "compact --physical " + revision);
+            }
+        }
+        etcdctl(etcd.node(), "del key0");
+        JsonObject before = etcd.all();
+        awaitSaved(cluster.files(), KeyClient.revisionIn(before));
+        kill(cluster.program());
+        LabNode next = backedUp(loseAll(cluster.group()));
 
-assertSays(restoreOn(next), "Compacted and defragmented the database");
+        assertSays(restoreOn(next), "Compacted and defragmented the database");
 
-KeyClient restored = new KeyClient(next);
-assertEquals(KeyClient.keysIn(before), KeyClient.keysIn(restored.all()));
-assertTrue(restored.write("new", "x".repeat(50_000)) > KeyClient.revisionIn(before));
-assertEquals("", etcdctl(next, "alarm list").strip());
-}
+        KeyClient restored = new KeyClient(next);
+        assertEquals(KeyClient.keysIn(before), KeyClient.keysIn(restored.all()));
+        assertTrue(restored.write("new", "x".repeat(50_000)) > KeyClient.revisionIn(before));
+        assertEquals("", etcdctl(next, "alarm list").strip());
+    }
 
-@Test
-void thePlanSaysThatTheKeysOfALargerClusterDoNotFit() {
-LabNode large = groupOf(1).serving().node(0);
-for (int key = 0; key < 20; key++) { new KeyClient(large).write("key" + key, "x".repeat(1_000_000)); }
-Path file = directory.resolve("large.db");
-large.run("snapshot", "save", file.toString()).succeeded();
-LabNode small = groupOf(1, Etcd.CURRENT, QUOTA).serving().node(0).knowingItsData();
+    @Test
+    void thePlanSaysThatTheKeysOfALargerClusterDoNotFit() {
+        LabNode large = groupOf(1).serving().node(0);
+        for (int key = 0; key < 20; key++) {
+            new KeyClient(large).write("key" + key, "x".repeat(1_000_000));
+        }
+        Path file = directory.resolve("large.db");
+        large.run("snapshot", "save", file.toString()).succeeded();
+        LabNode small = groupOf(1, Etcd.CURRENT, QUOTA).serving().node(0).knowingItsData();
 
-assertSays(restore(small, file + " --replace").succeeded(), "the quota in this group is", "the cluster will refuse writes", "--etcd-set ETCD_QUOTA_BACKEND_BYTES=");
-}
+        assertSays(
+                restore(small, file + " --replace").succeeded(),
+                "the quota in this group is",
+                "the cluster will refuse writes",
+                "--etcd-set ETCD_QUOTA_BACKEND_BYTES=");
+    }
 }

@@ -163,10 +163,12 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Optional<Quota> quota() { return Optional.empty(); }
+    public Optional<Quota> quota() {
+        return Optional.empty();
+    }
 
-@Override
-public MemberSnapshot snapshotOf(Address address) {
+    @Override
+    public MemberSnapshot snapshotOf(Address address) {
         SimulatedEtcd member = etcdAt(address)
                 .filter(SimulatedEtcd::serves)
                 .orElseThrow(() -> new EtcdException(EtcdException.Kind.TIMED_OUT, "no answer in time"));

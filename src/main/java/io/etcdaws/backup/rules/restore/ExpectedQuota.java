@@ -12,22 +12,30 @@ import java.util.OptionalLong;
  */
 public record ExpectedQuota(long bytes, String origin) {
 
-/** A new node may have the quota of the lost cluster or etcd's default, so the smaller one counts if its own is not known. */
-public static ExpectedQuota of(Optional<Quota> ofGroup, OptionalLong ofSnapshot) {
-if (ofGroup.isPresent()) { return new ExpectedQuota(ofGroup.get().bytes(), "the quota in this group"); }
-return ofSnapshot.orElse(Long.MAX_VALUE) < Quota.DEFAULT.bytes()
-? new ExpectedQuota(ofSnapshot.getAsLong(), "the quota of the cluster that saved it")
-: new ExpectedQuota(Quota.DEFAULT.bytes(), "etcd's default quota");
-}
+    /** A new node may have the quota of the lost cluster or etcd's default, so the smaller one counts if its own is not known. */
+    public static ExpectedQuota of(Optional<Quota> ofGroup, OptionalLong ofSnapshot) {
+        if (ofGroup.isPresent()) {
+            return new ExpectedQuota(ofGroup.get().bytes(), "the quota in this group");
+        }
+        return ofSnapshot.orElse(Long.MAX_VALUE) < Quota.DEFAULT.bytes()
+                ? new ExpectedQuota(ofSnapshot.getAsLong(), "the quota of the cluster that saved it")
+                : new ExpectedQuota(Quota.DEFAULT.bytes(), "etcd's default quota");
+    }
 
-/** Whether a database of this size takes more than 80 % of it. */
-public boolean isTightFor(long size) { return size > bytes - bytes / 5; }
+    /** Whether a database of this size takes more than 80 % of it. */
+    public boolean isTightFor(long size) {
+        return size > bytes - bytes / 5;
+    }
 
-/** The line for the plan; empty if there is room. */
-public Optional<String> warning(long size) {
-if (!isTightFor(size)) { return Optional.empty(); }
-return Optional.of("The database has " + Describe.megabytes(size) + ", and " + origin + " is " + Describe.megabytes(bytes)
-+ ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
-+ " writes. To raise it, run on each node: etcd-aws setup --again --etcd-set " + Quota.VARIABLE + "=" + 2 * size);
-}
+    /** The line for the plan; empty if there is room. */
+    public Optional<String> warning(long size) {
+        if (!isTightFor(size)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "The database has " + Describe.megabytes(size) + ", and " + origin + " is " + Describe.megabytes(bytes)
+                        + ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
+                        + " writes. To raise it, run on each node: etcd-aws setup --again --etcd-set " + Quota.VARIABLE
+                        + "=" + 2 * size);
+    }
 }

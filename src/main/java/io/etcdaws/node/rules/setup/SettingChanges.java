@@ -113,5 +113,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .findFirst();
     }
 
-private static long quotaIn(Map<String, String> settings) { return Quota.parse(settings.getOrDefault(Quota.VARIABLE, "0")).bytes(); }
+    private static long quotaIn(Map<String, String> settings) {
+        return Quota.parse(settings.getOrDefault(Quota.VARIABLE, "0")).bytes();
+    }
 }

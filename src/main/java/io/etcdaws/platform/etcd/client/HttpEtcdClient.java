@@ -144,14 +144,16 @@ public final class HttpEtcdClient implements MaintenanceClient {
     @Override
     public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
         CompletionStage<OptionalLong> quota = quota(via);
-Instant asked = Instant.now();
+        Instant asked = Instant.now();
         return Stages.optional(confirmed(via))
-                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now()))).thenCombine(quota, MemberSnapshot::withQuota); }
+                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())))
+                .thenCombine(quota, MemberSnapshot::withQuota);
+    }
 
-/** Empty also if the member does not answer. */
-public CompletionStage<OptionalLong> quota(Endpoint of) {
-return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> OptionalLong.empty());
-}
+    /** Empty also if the member does not answer. */
+    public CompletionStage<OptionalLong> quota(Endpoint of) {
+        return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> OptionalLong.empty());
+    }
 
     /** The revision is read first, so that the snapshot holds at least what it says. */
     private CompletionStage<MemberSnapshot> stream(Endpoint via) {
@@ -229,11 +231,11 @@ return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> Opti
     }
 
     /** Fails if the member does not offer the v2 API. */
-public CompletionStage<Boolean> hasV2Keys(Endpoint of) {
-return read(of, api -> new V2Api(api.conversation(), api.baseUrl(), api.dialect()).hasKeys());
-}
+    public CompletionStage<Boolean> hasV2Keys(Endpoint of) {
+        return read(of, api -> new V2Api(api.conversation(), api.baseUrl(), api.dialect()).hasKeys());
+    }
 
-/** Clears the alarms of all members but one. */
+    /** Clears the alarms of all members but one. */
     public CompletionStage<Void> endAlarmsOfOthers(Endpoint via, MemberId own) {
         return call(via, api -> v3(api, via).endAlarmsOfOthers(own));
     }

@@ -139,11 +139,15 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     /** Whether it lists any key or directory but the lock. */
-CompletionStage<Boolean> hasKeys() {
-return succeed(HttpRequest.GET("/v2/keys/")).thenApply(reply -> reply.json().object("node").objects("nodes").anyMatch(it -> !LOCK.equals("/v2/keys" + it.text("key"))));
-}
+    CompletionStage<Boolean> hasKeys() {
+        return succeed(HttpRequest.GET("/v2/keys/"))
+                .thenApply(reply -> reply.json()
+                        .object("node")
+                        .objects("nodes")
+                        .anyMatch(it -> !LOCK.equals("/v2/keys" + it.text("key"))));
+    }
 
-private CompletionStage<String> holder() {
+    private CompletionStage<String> holder() {
         return send(HttpRequest.GET(LOCK))
                 .thenApply(reply -> reply.ok() ? reply.json().object("node").text("value") : "another node");
     }
