@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.peersfile.EntryFile;
 import io.etcdaws.membership.peersfile.LastStart;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.StartLock;
@@ -34,7 +35,7 @@ public final class Examiner {
 
     private final EtcdData data;
     private final DataFiles files;
-    private final Path peersFile;
+    private final Path peersFile; private final EntryFile entries;
     private final Optional<Path> etcdLog;
     private Optional<Reading> reading = Optional.empty();
 
@@ -51,13 +52,15 @@ public final class Examiner {
     public Examiner(EtcdData data, Path peersFile, Optional<Path> etcdLog) {
         this.data = data;
         this.files = data.files();
-        this.peersFile = peersFile;
+        this.peersFile = peersFile; this.entries = new EntryFile(peersFile, files);
         this.etcdLog = etcdLog;
     }
 
     synchronized boolean hasShortLog() {
-        return read().filter(it -> it.data.hasShortLog()).isPresent();
-    }
+        return readWithNote().filter(StoppedData::hasShortLog).isPresent(); }
+
+/** The note is read each time, because an operator deletes it while the start waits. */
+private Optional<StoppedData> readWithNote() { return read().map(it -> it.data.with(entries.read(it.data.of()))); }
 
     /** Only a member has data to examine. */
     public Observation addTo(Observation seen, Policy policy) {
@@ -66,7 +69,7 @@ public final class Examiner {
 
     public synchronized Examination examine() {
         Instant now = Instant.now();
-        Optional<StoppedData> stopped = read().map(Reading::data);
+        Optional<StoppedData> stopped = readWithNote();
         Optional<Trial> latest =
                 decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastStart::trial);
         Optional<String> error =
@@ -78,8 +81,7 @@ public final class Examiner {
                         .map(own -> new RebuildHistory(peersFile).countBefore(own.member(), now))
                         .orElse(0),
                 files.directory().toFile().getUsableSpace(),
-                stopped.filter(StoppedData::hasShortLog).isPresent(),
-                latest,
+                stopped.filter(StoppedData::hasShortLog).isPresent(), stopped.flatMap(StoppedData::rolledBackFrom), latest,
                 new StartLock(peersFile).startedSinceBoot(now));
     }
 
@@ -126,8 +128,9 @@ public final class Examiner {
             if (now.isPresent()) {
                 StoppedData stopped = now.get().data;
                 new LastStart(stopped.of().member().toString(), stopped.logged(), now.get().stamp, trial)
-                        .write(peersFile);
-            }
+                        .write(peersFile); } else if (data.inspect().directory().isEmpty()) {
+// A cluster that forms again can have the same ids.
+entries.delete(); }
         } catch (IOException e) {
             // etcd must start anyway. A rebuild would need to write here, too.
         }
@@ -172,7 +175,7 @@ public final class Examiner {
         } catch (DamagedSnapshot | NoSuchFileException e) {
             // etcd judges that.
         }
-        return new StoppedData(own, files.lastEntry(), applied, version, applied == 0 && files.mayLackMount());
+        return new StoppedData(own, files.lastEntry(), applied, version, applied == 0 && files.mayLackMount(), Optional.empty());
     }
 
     private Optional<Identity> identity() {

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param rebuilds how many earlier members of this node were rebuilt within {@link #REBUILDS_COUNT_FOR}
  * @param freeBytes the free space on the disk with the data
  * @param shortLog see {@link StoppedData#hasShortLog}
+ * @param rolledBackFrom see {@link StoppedData#rolledBackFrom}
  * @param trial the latest, if etcd has failed with this data
  * @param startedByOnce whether one-shot mode has let etcd start since the last boot
  */
@@ -21,21 +22,21 @@ public record Examination(
         Optional<String> etcdError,
         int rebuilds,
         long freeBytes,
-        boolean shortLog,
+        boolean shortLog, Optional<StoppedData.Noted> rolledBackFrom,
         Optional<Trial> trial,
         boolean startedByOnce) {
     public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
 
     /** Nothing was examined. */
     public static final Examination NONE =
-            new Examination(Optional.empty(), Optional.empty(), 0, 0, false, Optional.empty(), false);
+            new Examination(Optional.empty(), Optional.empty(), 0, 0, false, Optional.empty(), Optional.empty(), false);
 
     /** What is wrong with the data of a member. The evidence says what was found. */
     public record Flaw(Kind kind, Identity of, List<String> evidence) {
         public enum Kind {
             /** The data has failed its {@link Trial}. */
             DAMAGED,
-            /** The log ends before the database. That alone proves nothing, so the member stays. */
+            /** The log ends before the database, or before a noted entry. That alone proves nothing, so the member stays. */
             SHORT_LOG,
             /** etcd has exited because the leader knows that the log was longer. */
             LOST_ENTRIES,
@@ -71,6 +72,6 @@ public record Examination(
 
     /** These findings with another proof, unless they have one. */
     public Examination orElse(Optional<Flaw> other) {
-        return new Examination(flaw.or(() -> other), etcdError, rebuilds, freeBytes, shortLog, trial, startedByOnce);
+        return new Examination(flaw.or(() -> other), etcdError, rebuilds, freeBytes, shortLog, rolledBackFrom, trial, startedByOnce);
     }
 }

@@ -45,14 +45,16 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
 
     @Override
     public State observed(State state, Occasion occasion) {
-        boolean hasProof = occasion.agreement().verdict() == Agreement.Verdict.PROVEN_TO_DIFFER;
+        boolean hasProof = hasProof(occasion);
         return new State(
                 hasProof,
                 hasProof && !state.hasProof() ? Optional.of(occasion.agreement()) : state.unmarked(),
                 state.markedAt());
     }
 
-    /** Waits for a snapshot that is being saved, because it needs a mark, too. */
+    private static boolean hasProof(Occasion occasion) { return occasion.agreement().verdict() == Agreement.Verdict.PROVEN_TO_DIFFER; }
+
+/** Waits for a snapshot that is being saved, because it needs a mark, too. */
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
         return state.unmarked()

@@ -88,7 +88,7 @@ public interface LocalFiles {
      */
     Contents read() throws Unusable;
 
-    /** Whether etcd's log ends before its database. It would start nevertheless, so this is a reason to examine the data. */
+    /** Whether etcd's log is short. etcd would start nevertheless, so this is a reason to examine the data. */
     boolean hasShortLog();
 
     /** If etcd has just failed with the data, starts a scratch etcd with a copy. {@link #examine} has the result. */

@@ -159,7 +159,7 @@ public final class Rebuilding {
                 .dataDirectory()
                 .flaw()
                 .map(flaw -> flaw.kind() == Flaw.Kind.SHORT_LOG
-                        ? "the log on this node ends before its database, but a quorum of other members has all entries"
+                        ? "the log on this node is short, but a quorum of other members has all entries"
                         : "the data on this node is bad and cannot be rebuilt now, so etcd tries to run with it");
     }
 

@@ -9,10 +9,12 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Examination.Flaw;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.Shell;
 
 /**
- * Delays the start of a member whose log ends before its database. It may have forgotten entries that it has acknowledged, and its vote could
- * elect a leader that lacks them. That cannot happen once a quorum of other voters has all entries.
+ * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file. It may have
+ * forgotten entries that it has acknowledged, and its vote could elect a leader that lacks them. That cannot happen once a quorum of other
+ * voters has all entries.
  */
 final class ShortLog {
     private static final String FIX =
@@ -36,8 +38,7 @@ final class ShortLog {
         return othersHaveAllEntries(flaw, observation)
                 ? decision
                 : Decision.Wait.untilSafe(
-                        "the other members to have a quorum",
-                        FIX,
+                        "the other members to have a quorum", fix(data),
                         Rule.START_WITH_OWN_DATA.because(describeWait(flaw), Describe.ownData(data)));
     }
 
@@ -56,8 +57,11 @@ final class ShortLog {
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
                         "systemctl start etcd. If it keeps exiting with \"tocommit is out of range\": etcdctl member remove "
                                 + flaw.of().member())
-                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw), FIX);
-    }
+                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw), fix(observation.dataDirectory())); }
+
+private static String fix(DataDirectory data) {
+return data.examination().rolledBackFrom().map(noted -> FIX + ". If you have rolled back the volumes of all members on purpose, run on each node instead: rm " + Shell.quote(noted.file())).orElse(FIX);
+}
 
     private static String describeWait(Flaw flaw) {
         return "the data on this node " + flaw

@@ -18,7 +18,9 @@ import io.etcdaws.maintenance.DiskJob;
 import io.etcdaws.maintenance.LeaderJob;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.maintenance.QuotaJob;
+import io.etcdaws.membership.NoteEntryJob;
 import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.membership.round.LastSnapshots;
@@ -65,7 +67,7 @@ public final class Jobs implements RoundListener {
             BackupStore store,
             Drill drill,
             OwnDisk disk,
-            WitnessStore witnesses,
+            WitnessStore witnesses, EntryStore entries,
             MonotonicClock clock,
             OpenConditions conditions,
             Jobs.Reports reports)
@@ -80,7 +82,8 @@ public final class Jobs implements RoundListener {
             new Entry<>("restorable", RestorableJob::new),
             new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
-            new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
+            new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
+new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
             new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
             new Entry<>("leader", it -> new LeaderJob(it, it.reports())));

@@ -16,6 +16,7 @@ import io.etcdaws.health.server.Status;
 import io.etcdaws.maintenance.DatabaseDirectory;
 import io.etcdaws.membership.Assembly;
 import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.peersfile.EntryFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.WitnessFile;
@@ -143,7 +144,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
                 new DatabaseDirectory(settings.dataDirectory().path()),
-                new WitnessFile(settings.peersFile().path()),
+                new WitnessFile(settings.peersFile().path()), new EntryFile(settings.peersFile().path(), settings.dataDirectory().data().files()),
                 clock,
                 conditions,
                 this);

@@ -298,7 +298,7 @@ class PeriodicIT extends SharedGroupTest {
         String[] files = node.directory()
                 .toFile()
                 .list((parent, name) ->
-                        name.contains("etcd-peers") && !name.contains("witnesses") && !name.contains(".start"));
+                        name.contains("etcd-peers") && !name.contains("witnesses") && !name.contains(".start") && !name.contains(".entry"));
         assertEquals(Set.of("etcd-peers", "etcd-peers.lock"), Set.of(files));
         node.machine().periodic().enable();
         node.machine().supervise();

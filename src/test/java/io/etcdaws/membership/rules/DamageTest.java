@@ -8,6 +8,7 @@ import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,7 @@ class DamageTest {
             """)
     void aTrialOnlyFailsBecauseOfTheData(
             String version, boolean mayLackMount, String error, @Nullable String withoutData, Trial.Outcome outcome) {
-        StoppedData data = new StoppedData(OWN, 9, 9, version, mayLackMount);
+        StoppedData data = new StoppedData(OWN, 9, 9, version, mayLackMount, Optional.empty());
         assertEquals(
                 outcome,
                 Damage.judge(data, "3.6.17", error, Optional.ofNullable(withoutData))
@@ -45,9 +46,22 @@ class DamageTest {
             10 | tocommit(12) is out of range [lastIndex(9)] | LOST_ENTRIES
             """)
     void entriesAreOnlyLostIfEtcdSaysSoAboutThisLog(long applied, String error, Flaw.@Nullable Kind kind) {
-        StoppedData data = new StoppedData(OWN, 9, applied, "", false);
+        StoppedData data = new StoppedData(OWN, 9, applied, "", false, Optional.empty());
         assertEquals(
                 Optional.ofNullable(kind),
                 Damage.find(data, Optional.empty(), Optional.of(error)).map(Flaw::kind));
     }
+
+@ParameterizedTest
+@CsvSource(delimiter = '|', textBlock = """
+            9  | 8  |
+            9  | 9  |
+            9  | 10 | the write-ahead log ends at entry 9, but this member had entry 10 before, so its volume may have been rolled back
+            10 | 11 | the write-ahead log ends at entry 9, but the database has entry 10
+            """)
+void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
+StoppedData data = new StoppedData(OWN, 9, applied, "", false, Optional.of(new StoppedData.Noted(noted, "peers.entry")));
+
+assertEquals(Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))), Damage.find(data, Optional.empty(), Optional.empty()));
+}
 }

@@ -185,7 +185,7 @@ public final class Lines {
                         Optional.empty(),
                         rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
                         words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
-                        words.contains("short_log") || words.contains("lost_entries"),
+                        words.contains("short_log") || words.contains("lost_entries"), Optional.empty(),
                         words.contains("other-version")
                                 ? Optional.of(new Trial(Trial.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),

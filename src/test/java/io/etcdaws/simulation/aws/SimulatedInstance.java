@@ -1,6 +1,7 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
 import io.etcdaws.model.aws.Announcements;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -43,7 +45,10 @@ public final class SimulatedInstance {
     /** The file beside the peers file. */
     public Optional<Witnesses> witnesses = Optional.empty();
 
-    public InstanceState state = InstanceState.PENDING;
+    /** The highest log entry, in another file there. */
+public Map<Identity, Long> notedEntry = Map.of();
+
+public InstanceState state = InstanceState.PENDING;
 
     /** Whether its auto scaling group counts it among its instances. */
     public boolean inGroup;

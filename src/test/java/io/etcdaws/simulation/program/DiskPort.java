@@ -15,6 +15,7 @@ import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.DataDisk;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /** Connects one copy of the program to its machine's disk. */
@@ -99,8 +100,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                         new Identity(data.self, data.cluster),
                         data.lastIndex(),
                         data.applied == null ? 0 : data.applied.index(),
-                        world.plan.seed() % 2 == 0 ? world.plan.version().text : "",
-                        false));
+                        world.plan.seed() % 2 == 0 ? world.plan.version().text : "", false, Optional.ofNullable(program.machine.notedEntry.get(new Identity(data.self, data.cluster))).map(entry -> new StoppedData.Noted(entry, "/etc/sysconfig/etcd-peers.entry"))));
     }
 
     private boolean justStarted() {
@@ -131,8 +131,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 error,
                 (int) rebuilds,
                 machine.fileUnwritable ? 0 : Long.MAX_VALUE,
-                hasShortLog(),
-                trial,
+                hasShortLog(), stopped().flatMap(StoppedData::rolledBackFrom), trial,
                 machine.allowedAt >= machine.bootedAt);
     }
 
@@ -169,7 +168,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     @Override
     public void allowStart() {
         SimulatedInstance machine = program.machine;
-        machine.allowedAt = world.time.now();
+        machine.allowedAt = world.time.now(); if (data(machine).isEmpty()) { machine.notedEntry = Map.of(); }
         if (machine.etcd == null && machine.startedWith != machine.data) {
             machine.startedWith = machine.data;
             machine.trial = Optional.empty();

@@ -5,6 +5,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.round.LastSnapshots;
 import io.etcdaws.membership.round.Reconciler;
@@ -12,6 +13,7 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Witnesses;
 import io.etcdaws.platform.config.Defaults;
@@ -23,6 +25,7 @@ import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.startup.wiring.Jobs;
 import io.etcdaws.startup.wiring.PeriodicMode;
@@ -33,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +45,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
-public final class JobPorts implements OwnDisk, WitnessStore, Jobs.Reports {
+public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
 
@@ -104,9 +108,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, Jobs.Reports {
                 new MaintenancePort(world, program),
                 new BackupStore(seen -> world.store.portOf(program)),
                 this::drill,
-                this,
-                this,
-                clock,
+                this, this, this, clock,
                 conditions,
                 this);
     }
@@ -178,4 +180,16 @@ public final class JobPorts implements OwnDisk, WitnessStore, Jobs.Reports {
         }
         program.machine.witnesses = Optional.of(witnesses);
     }
+
+@Override
+public OptionalLong stampOfData() {
+DataDisk data = program.machine.data;
+return data == null || !world.plan.dataSeen() ? OptionalLong.empty() : OptionalLong.of(Objects.hash(data.self, data.committed));
+}
+
+@Override
+public void note(Identity of, long entry) throws IOException {
+if (!program.alive() || program.machine.fileUnwritable) { throw new IOException("the file cannot be written"); }
+program.machine.notedEntry = Map.of(of, entry);
+}
 }

@@ -4,6 +4,7 @@ import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -50,7 +51,7 @@ public final class FaultyJobs implements AutoCloseable {
                 new BackupStore(seen -> faulty(SnapshotStore.class)),
                 faulty(Drill.class),
                 faulty(OwnDisk.class),
-                faulty(WitnessStore.class),
+                faulty(WitnessStore.class), faulty(EntryStore.class),
                 clock,
                 conditions,
                 (seen, intervention, outcome) -> {});

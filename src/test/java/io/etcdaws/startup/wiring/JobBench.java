@@ -9,6 +9,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarm;
@@ -78,8 +79,7 @@ public final class JobBench implements Jobs.Reports {
                 client,
                 new BackupStore(seen -> store),
                 drill,
-                disk,
-                witnesses,
+                disk, witnesses, answering(EntryStore.class, Map.of()),
                 clock,
                 conditions,
                 this);

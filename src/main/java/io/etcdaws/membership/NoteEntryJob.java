@@ -1,0 +1,67 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.peersfile.EntryStore;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberStatus;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Notes the last entry that this node's member has applied. No leader takes such an entry back, so a log without it is a short one. */
+public record NoteEntryJob(JobParts parts, EntryStore store) implements Job<NoteEntryJob.State> {
+    /** A rollback stays unnoticed if it takes only entries of this time. */
+    private static final Duration BETWEEN_NOTES = Duration.ofSeconds(2);
+
+    /** The stamp is that of the data at the last note. */
+    public record State(OptionalLong stamp, Instant next) {}
+
+    @Override
+    public State initial() {
+        return new State(OptionalLong.empty(), Instant.MIN);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return BETWEEN_NOTES;
+    }
+
+    @Override
+    public Optional<Instant> wakeAt(State state) {
+        return Optional.of(state.next());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        Observation seen = occasion.seen();
+        boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own && own.api() == PeerState.Api.V2;
+        boolean mayRun = seen.dataDirectory().holdsData() || seen.ownEtcd() instanceof PeerState.Serving;
+        return Work.when(mayRun && !lacksV3 && occasion.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
+            State after = new State(noteIfChanged(state.stamp(), seen), parts.clock().instant().plus(BETWEEN_NOTES));
+            return before -> after;
+        });
+    }
+
+    /** An idle member costs no request and no write. Returns the stamp of the data at the last note. */
+    private OptionalLong noteIfChanged(OptionalLong noted, Observation seen) throws IOException {
+        OptionalLong stamp = store.stampOfData();
+        if (stamp.isEmpty() || stamp.equals(noted)) {
+            return noted;
+        }
+        try {
+            MemberStatus status = EtcdException.await(parts.client().status(parts.own(seen)));
+            store.note(new Identity(status.self(), status.cluster()), status.index());
+            return stamp;
+        } catch (EtcdException e) {
+            return noted; // The rounds report a member that does not answer.
+        }
+    }
+}

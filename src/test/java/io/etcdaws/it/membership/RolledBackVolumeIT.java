@@ -1,0 +1,106 @@
+package io.etcdaws.it.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.WholeProgramTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A data volume is put back from an earlier snapshot of it. The root volume, with the peers file, stays. */
+class RolledBackVolumeIT extends WholeProgramTest {
+    private static final int WRITES = 10;
+
+    @Test
+    void aRolledBackMemberDoesNotVoteForOneThatLacksWrites() {
+        LiveGroup live = live(groupOf(3), node -> {}).formed();
+        live.withoutInvariants();
+        LabNode intact = live.running().get(0);
+        LabNode rolledBack = live.running().get(1);
+        LabNode behind = live.running().get(2);
+        snapshotVolume(rolledBack);
+        behind.machine().powerOff();
+        writeAndLosePower(List.of(intact, rolledBack));
+
+        behind.machine().boot();
+        bootWithSnapshot(rolledBack);
+        awaitAdvice(rolledBack);
+        assertFalse(rolledBack.machine().etcd().runs());
+        intact.machine().boot();
+
+        live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));
+    }
+
+    @Test
+    void theAdvisedStepAcceptsARollbackOfAllVolumes() {
+        LiveGroup live = live(groupOf(3), node -> {}).formed();
+        live.withoutInvariants();
+        List<LabNode> nodes = live.running();
+        nodes.get(0).etcdctl("put", "late/saved", "value").succeeded();
+        nodes.forEach(this::snapshotVolume);
+        writeAndLosePower(nodes);
+        nodes.forEach(this::bootWithSnapshot);
+        List<String> commands = nodes.stream().map(RolledBackVolumeIT::awaitAdvice).toList();
+        nodes.forEach(node -> assertFalse(node.machine().etcd().runs()));
+
+        commands.forEach(Processes::run);
+
+        nodes.forEach(node -> assertEquals(1, lateKeysOn(node)));
+    }
+
+    private void snapshotVolume(LabNode node) {
+        node.machine().etcd().disable();
+        node.killEtcd();
+        Processes.run("cp -a --sparse=always " + node.dataDirectory() + " " + directory.resolve("volume-" + node.id()));
+        node.machine().etcd().enable();
+        LabGroup.awaitHealthy(List.of(node));
+    }
+
+    private void bootWithSnapshot(LabNode node) {
+        Processes.run("rm -r %s && mv %s %1$s".formatted(node.dataDirectory(), directory.resolve("volume-" + node.id())));
+        node.machine().boot();
+    }
+
+    private static void writeAndLosePower(List<LabNode> nodes) {
+        LabGroup.awaitHealthy(nodes);
+        for (int key = 0; key < WRITES; key++) {
+            nodes.get(0).etcdctl("put", "late/" + key, "value").succeeded();
+        }
+        double written = EtcdGateway.metric(nodes.get(0), "etcd_server_proposals_applied_total");
+        for (LabNode node : nodes) {
+            Path note = Path.of(node.peersFile() + ".entry");
+            Awaitility.await("the note").until(() -> Files.exists(note) && Long.parseLong(Files.readString(note).strip().split(" ", -1)[2]) >= written);
+        }
+        nodes.forEach(node -> node.machine().powerOff());
+    }
+
+    /** Returns the command that accepts the rollback. */
+    private static String awaitAdvice(LabNode node) {
+        Pattern advice = Pattern.compile("on purpose, run on each node instead: (rm \\S+entry)");
+        return Awaitility.await("the advice")
+                .until(() -> ProgramLogs.messages(node).flatMap(line -> advice.matcher(line).results()).findFirst(), Optional::isPresent)
+                .orElseThrow()
+                .group(1);
+    }
+
+    private static long lateKeysOn(LabNode node) {
+        return Awaitility.await("a read through a quorum")
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> node.etcdctl("get", "late/", "--prefix", "--print-value-only"), said -> said.exitCode() == 0)
+                .stdout()
+                .lines()
+                .count();
+    }
+}
