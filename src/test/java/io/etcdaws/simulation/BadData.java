@@ -83,7 +83,9 @@ public final class BadData {
         }
     }
 
-    public static boolean isBad(DataDisk data) {
+    public boolean hasChangedValues() { return changedValues > 0; }
+
+public static boolean isBad(DataDisk data) {
         return data.damaged || data.hasLostEntries() || data.wrongValues != 0;
     }
 

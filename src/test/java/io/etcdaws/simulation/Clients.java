@@ -53,8 +53,10 @@ public final class Clients {
         CompletionStage<Entry> written = world.api.write(via, keys -> keys.write(values));
         return written.thenAccept(entry -> {
             Receipt receipt = new Receipt(entry.state().keys().revision(), world.time.instant());
-            writes.set(number, new Write(via.disk.cluster, values, sentAt, Optional.of(receipt)));
-            world.each(invariant -> invariant.acknowledged(entry));
+            Write answered = new Write(via.disk.cluster, values, sentAt, Optional.of(receipt));
+writes.set(number, answered);
+world.losses.add(answered, entry);
+world.each(invariant -> invariant.acknowledged(entry));
         });
     }
 }

@@ -30,7 +30,9 @@ public final class Coverage {
     /** How many schedules needed each excuse. */
     private final Map<Excuse, Long> excused = new ConcurrentHashMap<>();
 
-    /** The lowest seed that needed each excuse. */
+    /** How many of them had the shipped shape. */
+private final Map<Excuse, Long> excusedShipped = new ConcurrentHashMap<>();
+/** The lowest seed that needed each excuse. */
     private final Map<Excuse, Long> samples = new ConcurrentHashMap<>();
 
     /** How often each job ran, and what the jobs did. */
@@ -38,7 +40,7 @@ public final class Coverage {
 
     public final MomentCounts moments = new MomentCounts();
     final LongAdder schedules = new LongAdder();
-    final LongAdder rounds = new LongAdder();
+    final LongAdder shipped = new LongAdder(); final LongAdder rounds = new LongAdder();
 
     /** The probes that only asked for a peer's status. */
     public final LongAdder rechecks = new LongAdder();
@@ -68,7 +70,7 @@ public final class Coverage {
         work.merge(what, 1L, Long::sum);
     }
 
-    void excused(Excuse excuse, long seed) {
+    void excused(Excuse excuse, long seed, Plan plan) { excusedShipped.merge(excuse, plan.isShipped() ? 1L : 0L, Long::sum);
         excused.merge(excuse, 1L, Long::sum);
         samples.merge(excuse, seed, Math::min);
     }
@@ -103,11 +105,10 @@ public final class Coverage {
                     "  %9s %9s  %s%n", fired.getOrDefault(guard, 0L), prevented.getOrDefault(guard, 0L), guard);
         }
         moments.print();
-        System.out.println("how many schedules needed each excuse, and one of their seeds:");
+        System.out.println("how many schedules needed each excuse, how many of the " + shipped + " with the shipped shape, and one seed:");
         for (Excuse excuse : Excuse.values()) {
             System.out.printf(
-                    "  %9s %9s  %s%n",
-                    excused.getOrDefault(excuse, 0L), Objects.toString(samples.get(excuse), "-"), excuse);
+                    "  %9s %9s %9s  %s%n", excused.getOrDefault(excuse, 0L), excusedShipped.getOrDefault(excuse, 0L), Objects.toString(samples.get(excuse), "-"), excuse);
         }
     }
 }

@@ -167,19 +167,31 @@ final class Faults {
                     RELOAD,
                     FRAGMENT,
                     SLOW_DISK -> new JobFaults(world).apply(step, machine);
-            case LOSE_LOG_END, LOG_WRITE_HANGS, BREAK_SETUP, MOVE_DATA_AWAY ->
+            case LOSE_ALL -> machines.forEach(aws::terminate);
+case LOSE_MAJORITY -> {
+majorityWithout(machine, machines).forEach(aws::terminate);
+machines.stream().filter(it -> it.runs() && step.amount() % 2 == 1).forEach(world::reboot);
+}
+case HANG_MAJORITY -> {
+majorityWithout(machine, machines).forEach(other -> freeze(other, millis));
+world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));
+}
+case ROLL_BACK_NEEDED_DISK, LOSE_LOG_END, LOG_WRITE_HANGS, BREAK_SETUP, MOVE_DATA_AWAY ->
                 new StartFaults(world).apply(step, machine);
             case DAMAGE, DIVERGE, SPOIL_DURING_REPLACEMENT, CORRUPT_ALARM ->
                 world.badData.apply(step, machine, machines.get((step.who() + 1) % machines.size()));
         }
     }
 
-    private void loseDisk(SimulatedInstance machine, boolean withPeersFile) {
-        world.recovery.recordDiskFault(Step.Kind.LOSE_DISK);
-        machine.data = null;
+    private static List<SimulatedInstance> majorityWithout(SimulatedInstance spared, List<SimulatedInstance> machines) {
+return machines.stream().filter(it -> it != spared).limit(machines.size() / 2 + 1).toList();
+}
+
+private void loseDisk(SimulatedInstance machine, boolean withPeersFile) {
+        world.diskFaults.lose(machine);
         machine.files = null;
         machine.setAside.clear();
-        machine.peersFile = withPeersFile ? null : machine.peersFile;
+        machine.peersFile = withPeersFile ? null : machine.peersFile; machine.notedEntry = withPeersFile ? Map.of() : machine.notedEntry;
         world.reboot(machine);
     }
 
@@ -219,9 +231,7 @@ final class Faults {
 
     private void copyDisk(SimulatedInstance from, SimulatedInstance to) {
         if (from != to && from.data != null) {
-            to.data = from.data.copy();
-            to.data.original = from.data;
-            world.recovery.recordDiskFault(Step.Kind.COPY_DISK);
+            world.diskFaults.copy(from.data, to);
             to.peersFile = from.peersFile;
             world.reboot(to);
         }
@@ -244,9 +254,7 @@ final class Faults {
         DataDisk before = machine.data == null ? null : machine.data.copy();
         world.time.after(millis, () -> {
             if (machine.runs() && before != null && !world.quiet) {
-                before.rolledBack = true;
-                world.recovery.recordDiskFault(Step.Kind.ROLL_BACK_DISK);
-                machine.data = before;
+                world.diskFaults.rollBack(machine, before);
                 world.reboot(machine);
             }
         });

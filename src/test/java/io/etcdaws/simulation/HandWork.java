@@ -43,8 +43,7 @@ public final class HandWork {
 
     void restore(SimulatedInstance machine) {
         if (world.leader().filter(it -> it.state().voters().size() > 2).isPresent() && world.plan.examinesData()) {
-            world.recovery.recordDiskFault(Step.Kind.LOSE_DISK);
-            machine.data = null;
+            world.diskFaults.lose(machine);
             machine.data = world.launcher.judge(machine, alone(machine)).fresh().orElseThrow();
             world.reboot(machine);
         }

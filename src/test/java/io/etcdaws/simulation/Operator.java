@@ -15,13 +15,45 @@ import io.etcdaws.simulation.program.RestoreRun;
 import java.util.List;
 import java.util.Optional;
 
-/** Models an operator who fixes the problems that the program reports but cannot fix. Each repair counts as an excuse. */
-record Operator(Simulation world) {
+/** Models an operator who fixes the problems that the program reports but cannot fix. Each repair but a restore counts as an excuse. */
+public final class Operator {
+/** In milliseconds: the least time before a restore, and between two attempts. */
+private static final long TO_REACT = 20_000;
+
+private final Simulation world;
+private long busyUntil;
+private int attempts;
+
+Operator(Simulation world) { this.world = world; }
+
+public void staysBusyFor(long millis) { busyUntil = Math.max(busyUntil, world.time.now() + millis); }
+
+boolean isBusy() { return world.time.now() <= busyUntil || world.aws.inGroup().anyMatch(it -> it.restore != null); }
+
+/** Follows the runbook after all faults have stopped: finishes an interrupted restore, or restores the latest data on any node. */
+void restoreLostCluster() {
+if (!world.quiet) { return; }
+if (isBusy()) { staysBusyFor(0); }
+if (world.time.now() < Math.max(busyUntil, world.plan.quietAt()) + TO_REACT || !world.recovery.needsRestore()) { return; }
+if (attempts++ > 0) { terminateOldMembersOutside(); }
+List<SimulatedInstance> nodes = world.aws.inGroup().filter(SimulatedInstance::runs).toList();
+Optional<InstanceId> begunOn = world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
+if (!nodes.isEmpty()) {
+RestoreRun.latest(world, begunOn.flatMap(world.aws::machine).filter(nodes::contains).orElseGet(() -> nodes.get(world.random.nextInt(nodes.size()))));
+}
+staysBusyFor(0);
+}
+
+/** A restore refuses while they could bring the old cluster back. */
+private void terminateOldMembersOutside() {
+world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal() && world.excusedBy.beingOutside(it)).forEach(world.aws::terminate);
+}
+
     void react(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
         if (decision.reason().rule() == Rule.JOIN_CLUSTER && world.time.now() > world.plan.quietAt() + 60_000) {
             terminateDetachedWithOldData();
         }
-        boolean stuck = (machine.data != null && machine.data.rolledBack && machine.etcd == null)
+        boolean stuck = (machine.data != null && machine.data.isRolledBack() && machine.etcd == null)
                 || decision instanceof Refuse
                 // Without --once, the service manager starts a second cluster again after each stop.
                 || (decision.reason().rule() == Rule.REFUSE_SECOND_CLUSTER && !world.plan.decidesStarts())
@@ -31,7 +63,7 @@ record Operator(Simulation world) {
         if (!stuck || world.time.now() <= world.plan.quietAt() + 20_000) {
             return;
         }
-        if (world.excuses(Excuse.MAJORITY_LOST, world.recovery.isAllLost() && machine.givenUp.isEmpty())) {
+        if (world.excuses(Excuse.MAJORITY_LOST, world.recovery.isAllLost() && !world.recovery.needsRestore() && machine.givenUp.isEmpty())) {
             String cluster = world.aws.tag.orElseThrow().cluster();
             world.note("operator", "gives up cluster " + cluster + " on " + machine.id);
             machine.givenUp = Optional.of(cluster);
@@ -45,10 +77,7 @@ record Operator(Simulation world) {
         if (machine.restore != null) {
             return;
         }
-        if (world.excuses(Excuse.RESTORE_BROKEN_OFF, isRestoreBrokenOff(machine))) {
-            RestoreRun.repeat(world, machine);
-            return;
-        }
+        
         if (machine.data != null && isForeign(machine, machine.data)) {
             world.note(
                     "operator", "stops etcd on " + machine.id + ", moves its data away, and starts the program anew");
@@ -82,19 +111,11 @@ record Operator(Simulation world) {
                 .forEach(world.aws::terminate);
     }
 
-    /** Whether the tag names an unfinished restore on this machine or on a lost instance. */
-    private boolean isRestoreBrokenOff(SimulatedInstance machine) {
-        Optional<InstanceId> on = world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
-        return on.isPresent()
-                && world.aws
-                        .inGroup()
-                        .noneMatch(other -> other != machine && other.runs() && other.id.equals(on.get()));
-    }
 
     /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
     private boolean isForeign(SimulatedInstance machine, DataDisk data) {
         Optional<DataDisk> leading = world.leader().map(leader -> leader.disk);
-        return world.excuses(Excuse.ROLLED_BACK_DISK, data.rolledBack)
+        return world.excuses(Excuse.ROLLED_BACK_DISK, data.isRolledBack() && leading.isPresent() && (!world.plan.hasPackagedUnits() || world.time.now() > world.plan.quietAt() + 120_000))
                 || world.excuses(Excuse.COPY_STAYS_DOWN, machine.holdsCopy())
                 || world.excuses(
                         Excuse.DATA_OF_OTHER_CLUSTER,

@@ -38,7 +38,7 @@ final class ParallelRun {
     }
 
     private Optional<Violation> run(long seed, Plan plan, VirtualActors actors) {
-        return Simulation.run(plan, actors, coverage, excuse -> coverage.excused(excuse, seed));
+        return Simulation.run(plan, actors, coverage, excuse -> coverage.excused(excuse, seed, plan));
     }
 
     private void work(AtomicLong next, long end, LongFunction<Plan> plans) {

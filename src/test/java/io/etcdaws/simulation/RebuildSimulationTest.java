@@ -99,7 +99,7 @@ final class RebuildSimulationTest {
 
     /** An ordinary schedule, and bad data soon after the cluster has formed. */
     static Plan withBadData(long seed) {
-        Plan plan = Plan.of(seed, 3, 7);
+        Plan plan = Plan.ofAnyShape(seed, 3, 7);
         SplittableRandom random = new SplittableRandom(~seed);
         Kind kind = SPOILING.get(random.nextInt(SPOILING.size()));
         List<Step> steps = new ArrayList<>(plan.steps());

@@ -18,10 +18,8 @@ import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.Program;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,18 +29,11 @@ import java.util.stream.Stream;
  */
 public final class Recovery {
     private final Simulation world;
-    private final Set<Kind> diskFaults = EnumSet.noneOf(Kind.class);
 
     Recovery(Simulation world) {
         this.world = world;
     }
 
-    /**
-     * Records that a disk was lost, copied or rolled back. A fault that is only planned does not excuse a violation.
-     */
-    void recordDiskFault(Kind diskFault) {
-        diskFaults.add(diskFault);
-    }
 
     /**
      * Whether so many machines or disks were lost that no cluster can regain quorum without an operator. etcd is not
@@ -81,7 +72,7 @@ public final class Recovery {
     /** Whether a machine has a member's data intact. A copy does not count, because it never starts. */
     private static boolean isIntact(SimulatedInstance machine, Member member) {
         return machine.hasData(data ->
-                        data.self.equals(member.id()) && !data.rolledBack && !data.damaged && !data.hasLostEntries())
+                        data.self.equals(member.id()) && !data.isRolledBack() && !data.damaged && !data.hasLostEntries())
                 && !machine.holdsCopy();
     }
 
@@ -105,7 +96,17 @@ public final class Recovery {
         return whyOperatorIsNeeded().isPresent();
     }
 
-    public Optional<Excuse> whyOperatorIsNeeded() {
+    /** Whether a restore was interrupted, or the cluster is lost and has left data to restore. No excuse ends such a schedule. */
+boolean needsRestore() {
+if (!world.plan.hasPackagedUnits()) { return false; }
+boolean hasData = world.store.hasSnapshot() || world.aws.inGroup().anyMatch(it -> it.runs() && !it.holdsCopy() && it.hasData(data -> data.decided() && !data.damaged));
+boolean interrupted = world.aws.isTagged(tag -> tag.restore().isPresent());
+return (interrupted && world.aws.inGroup().anyMatch(it -> it.runs() && (it.unfinished.isPresent() || !it.setAside.isEmpty())))
+|| (hasData && (interrupted || (world.leader().isEmpty() && (dataWereLost() || quorumNeedsShortLog() || isAllLost()))));
+}
+
+public Optional<Excuse> whyOperatorIsNeeded() {
+if (needsRestore()) { return Optional.empty(); }
         boolean down = world.leader().isEmpty();
         return Excuse.FOUNDERS_GONE
                 .when(down && initialClusterCannotForm())
@@ -143,10 +144,6 @@ public final class Recovery {
                                 .anyMatch(member -> member.isAt(old)));
     }
 
-    /** Whether a disk was rolled back. Its member has lost acknowledged writes, and the program cannot detect that. */
-    public boolean diskRolledBack() {
-        return diskFaults.contains(Kind.ROLL_BACK_DISK);
-    }
 
     /**
      * One-shot runs do not tag the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
@@ -160,10 +157,11 @@ public final class Recovery {
                         || !world.calls.awsIsAccurate());
     }
 
-    /** Whether a disk that the program cannot read was lost, copied or rolled back. */
-    public boolean diskLostUnseen() {
-        return !world.plan.dataSeen() && !diskFaults.isEmpty();
-    }
+/** Whether a node whose unreadable disk was lost, copied or rolled back has not recovered from that. */
+private boolean diskLostUnseen() {
+return !world.plan.dataSeen() && (world.aws.inGroup().filter(it -> it.runs() && world.diskFaults.touched(it)).anyMatch(it -> it.etcd == null || it.etcd.disk.original != null || !world.etcd.healthy(it.etcd))
+|| members().anyMatch(it -> world.diskFaults.touched(it.id()) && world.etcd.processesOf(it.id()).noneMatch(world.etcd::healthy)));
+}
 
     /** Whether all of a cluster's data is on machines outside the group, where no node can see it. */
     private boolean allOutside() {
@@ -213,7 +211,14 @@ public final class Recovery {
         return world.quiet && world.leader().isEmpty() && isQuorumIntact(machine -> true);
     }
 
-    public Optional<Excuse> whyIntactQuorumIsDown() {
+    /** Whether the group differs from its cluster in a way that only periodic mode repairs. */
+public boolean needsPeriodicMode() {
+return world.aws.inGroup().anyMatch(it -> it.isLeaving() || it.notice().isPresent() || it.hasData(data -> BadData.isBad(data) || data.lacksAcknowledgedEntries() || !isListed(data)))
+|| world.aws.machines().stream().anyMatch(it -> it.runs() && it.isWarm())
+|| members().anyMatch(member -> member.learner() || world.aws.inGroup().noneMatch(it -> it.runs() && member.isAt(it.address)));
+}
+
+public Optional<Excuse> whyIntactQuorumIsDown() {
         if (!isQuorumIntact(machine -> !waitsToJoinWithUnseenData(machine))) {
             return Optional.of(Excuse.UNKNOWN_DATA_DIRECTORY);
         }
@@ -246,7 +251,7 @@ public final class Recovery {
      * Without a tag, a node that has lost its disk may form the cluster again, with the same ids and none of the data.
      */
     private boolean hasBegunAgain(SimulatedInstance machine) {
-        return diskFaults.contains(Kind.LOSE_DISK) && world.aws.tag.isEmpty() && machine.hasData(it -> !it.decided());
+        return world.diskFaults.hasLost(machine) && world.aws.tag.isEmpty() && machine.hasData(it -> !it.decided());
     }
 
     /**
@@ -326,8 +331,7 @@ public final class Recovery {
      * its client URL, or a disk was rolled back to that point.
      */
     private boolean listsMemberAsUnstarted() {
-        return (world.panicked || diskRolledBack())
-                && members().anyMatch(member -> !member.started() && (member.voter() || diskRolledBack()));
+        return members().anyMatch(member -> !member.started() && ((world.panicked && member.voter()) || world.survivingDisks().anyMatch(it -> it.self.equals(member.id()) && it.isRolledBack())));
     }
 
     /**

@@ -100,7 +100,7 @@ final class RestoreSimulationTest {
 
     /** A random schedule that also has a restore: with {@code --replace}, or after two nodes were lost. */
     static Plan withRestore(long seed) {
-        Plan plan = Plan.of(seed, 1, 4);
+        Plan plan = Plan.ofAnyShape(seed, 1, 4);
         SplittableRandom random = new SplittableRandom(-seed);
         long at = random.nextLong(20_000, 60_000);
         int amount = random.nextInt(1, 41);

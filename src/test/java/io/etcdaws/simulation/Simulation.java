@@ -28,10 +28,12 @@ import io.etcdaws.simulation.checker.HandWorkInvariants;
 import io.etcdaws.simulation.checker.Invariant;
 import io.etcdaws.simulation.checker.JobInvariants;
 import io.etcdaws.simulation.checker.LifecycleInvariants;
+import io.etcdaws.simulation.checker.LossCostsSeconds;
 import io.etcdaws.simulation.checker.MomentsAreExact;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
 import io.etcdaws.simulation.checker.Violation;
+import io.etcdaws.simulation.checker.WrongSnapshotsAreMarked;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.EtcdApi;
@@ -98,7 +100,11 @@ public final class Simulation implements EtcdModel.Watcher {
     public final Recovery recovery = new Recovery(this);
     public final CommonExcuses excusedBy = new CommonExcuses(this);
     public final BadData badData = new BadData(this);
-    public final HandWork handWork = new HandWork(this);
+    public final DiskFaults diskFaults = new DiskFaults(this);
+public final Steadiness steadiness = new Steadiness(this);
+public final LossCostsSeconds losses = new LossCostsSeconds(this);
+public final WrongSnapshotsAreMarked wrongSnapshots = new WrongSnapshotsAreMarked(this);
+public final HandWork handWork = new HandWork(this);
     public final List<InFlight> inFlight = new ArrayList<>();
 
     /** Clusters that operators have formed by mistake. */
@@ -113,7 +119,7 @@ public final class Simulation implements EtcdModel.Watcher {
     /** Whether an etcd has exited because its log does not match the leader's. */
     boolean panicked;
 
-    private final Operator operator = new Operator(this);
+    public final Operator operator = new Operator(this);
     private final Faults faults = new Faults(this);
     private final List<Invariant> invariants = Stream.of(
                     new FormingInvariants(this).all(),
@@ -123,7 +129,7 @@ public final class Simulation implements EtcdModel.Watcher {
                     new HandWorkInvariants(this).all(),
                     new LifecycleInvariants(this).all(),
                     new JobInvariants(this).all(),
-                    new ProgressInvariants(this).all())
+                    new ProgressInvariants(this).all(), List.of(losses, wrongSnapshots))
             .flatMap(List::stream)
             .toList();
     private final @Nullable Consumer<String> transcript;
@@ -190,7 +196,7 @@ public final class Simulation implements EtcdModel.Watcher {
             actors.clear();
             realThreads.run();
             files.delete();
-            coverage.schedules.increment();
+            coverage.schedules.increment(); coverage.shipped.add(plan.isShipped() ? 1 : 0);
         }
     }
 
@@ -226,8 +232,15 @@ public final class Simulation implements EtcdModel.Watcher {
         aws.begin(plan.nodes());
         plan.steps().forEach(step -> time.after(step.at(), () -> faults.apply(step)));
         time.after(plan.quietAt(), this::stopFaults);
-        time.after(WRITE_EVERY, this::write);
-    }
+        time.after(WRITE_EVERY, this::write); everySecond(); }
+
+private void everySecond() {
+steadiness.look();
+aws.machines().forEach(diskFaults::watch);
+losses.look();
+operator.restoreLostCluster();
+time.after(1_000, this::everySecond);
+}
 
     private boolean over() {
         boolean settled = !plan.has(Option.ONE_SHOT)
@@ -235,8 +248,7 @@ public final class Simulation implements EtcdModel.Watcher {
                 : time.now() > plan.quietAt() + 40_000;
         // The need may have ended since the last round, for example with an election.
         needsOperator = needsOperator && recovery.needsOperator();
-        return quiet
-                && (settled || needsOperator)
+        return quiet && !(settled && operator.isBusy()) && (settled || needsOperator)
                 && invariants.stream().noneMatch(Invariant::isPending)
                 && !recovery.isDueToServe();
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,11 @@ final class SimulationTest {
     }
 
     @Test
-    void theSameSeedIsTheSameSchedule() {
+void atLeastHalfOfTheSeedsHaveTheShippedShape() {
+assertTrue(LongStream.rangeClosed(1, 1_000).filter(seed -> Plan.of(seed, 1, 7).isShipped()).count() >= 500);
+}
+
+@Test void theSameSeedIsTheSameSchedule() {
         for (long seed = 1; seed <= 5; seed++) {
             List<String> first = transcript(seed);
             assertEquals(first, transcript(seed));
@@ -67,7 +72,7 @@ final class SimulationTest {
 
     @Test
     void aNodeRemembersAfterAReloadThatItHasSeenACluster() {
-        Plan plan = Plan.of(5504, 1, 5);
+        Plan plan = Plan.ofAnyShape(5504, 1, 5);
 
         assertTrue(plan.has(Kind.SHUT_DOWN) && plan.has(Kind.RELOAD), plan::toString);
         assertEquals(Optional.empty(), Simulation.run(plan, actors));
@@ -75,7 +80,7 @@ final class SimulationTest {
 
     @Test
     void aCopyOfACandidateDoesNotCastItsVote() {
-        Plan plan = Plan.of(61022714, 1, 7);
+        Plan plan = Plan.ofAnyShape(61022714, 1, 7);
 
         assertTrue(plan.has(Kind.COPY_DISK), plan::toString);
         assertEquals(Optional.empty(), Simulation.run(plan, actors));

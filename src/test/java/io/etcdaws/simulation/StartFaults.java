@@ -11,6 +11,7 @@ import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Stops a serving etcd, and leaves something behind that its next start could mistake for damage, or for sound data. */
@@ -32,7 +33,8 @@ public record StartFaults(Simulation world) {
         long millis = Math.min(step.amount() * 1000L, world.plan.quietAt() - world.time.now());
         boolean odd = step.amount() % 2 == 1;
         switch (step.kind()) {
-            case LOSE_LOG_END -> loseLogEnd(process, odd, millis);
+            case LOSE_LOG_END -> loseWrites(process, odd, millis, earlier -> shorten(process, Objects.requireNonNull(earlier.committed), true));
+case ROLL_BACK_NEEDED_DISK -> loseWrites(process, true, millis, earlier -> world.diskFaults.rollBack(machine, earlier));
             case LOG_WRITE_HANGS ->
                 world.etcd.liveLeader(process).ifPresent(leader -> hangLogWrite(process, leader, odd));
             case MOVE_DATA_AWAY -> moveDataAway(process, odd, millis);
@@ -57,7 +59,8 @@ public record StartFaults(Simulation world) {
                 : new Trial(Trial.Outcome.STARTS, version, "");
     }
 
-    private void loseLogEnd(SimulatedEtcd process, boolean all, long millis) {
+    /** After some writes and a loss of power, {@code goBack} gets the disk as it was before them. */
+private void loseWrites(SimulatedEtcd process, boolean all, long millis, Consumer<DataDisk> goBack) { DataDisk earlier = process.disk.copy();
         Entry kept = Objects.requireNonNull(process.disk.committed);
         List<SimulatedEtcd> others = world.etcd.processes().stream()
                 .filter(it -> it != process && it.machine.inGroup)
@@ -75,7 +78,7 @@ public record StartFaults(Simulation world) {
                 others.stream().skip(behind.size()).forEach(other -> disable(other.machine, millis));
             }
             cutPower(process, all);
-            shorten(process, kept, true);
+            goBack.accept(earlier);
         });
     }
 

@@ -1,6 +1,5 @@
 package io.etcdaws.simulation.aws;
 
-import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
@@ -17,6 +16,7 @@ import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.Intent;
 import io.etcdaws.simulation.program.Launcher;
 import io.etcdaws.simulation.program.Program;
 import io.etcdaws.simulation.program.RestoreRun;
@@ -89,7 +89,7 @@ public InstanceState state = InstanceState.PENDING;
     public final List<DataDisk> setAside = new ArrayList<>();
 
     /** The restore that an operator has begun here, until it is done. */
-    public Optional<Restore.Request> unfinished = Optional.empty();
+    public Optional<Intent> unfinished = Optional.empty();
 
     /** When etcd was last allowed to start, in milliseconds. */
     public long allowedAt = VirtualTime.NEVER;

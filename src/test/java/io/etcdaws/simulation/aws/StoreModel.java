@@ -4,6 +4,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.time.VirtualTime;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,7 +49,10 @@ public final class StoreModel {
     /** The descriptions whose data is lost. Data that another node uploads under the same name does not match them. */
     public final Set<String> orphans = new HashSet<>();
 
-    private final Simulation world;
+    /** When it last lost a file. */
+public long lostAt = VirtualTime.NEVER;
+
+private final Simulation world;
 
     public StoreModel(Simulation world) {
         this.world = world;
@@ -69,10 +73,12 @@ public final class StoreModel {
         return world.time.now() + skipped;
     }
 
-    public void lose(int number) {
+    public boolean hasSnapshot() { return files.keySet().stream().anyMatch(it -> it.endsWith(".json") && !orphans.contains(it) && files.containsKey(it.replace(".json", ".db.gz"))); }
+
+public void lose(int number) {
         if (!files.isEmpty()) {
             String name = List.copyOf(files.keySet()).get(number % files.size());
-            world.note("store", "loses " + name);
+            world.note("store", "loses " + name); lostAt = world.time.now();
             if (name.endsWith(".db.gz")) {
                 orphans.add(name.replace(".db.gz", ".json"));
             }
@@ -149,7 +155,7 @@ public final class StoreModel {
                         if (files.containsKey(name.replace(".json", ".db.gz"))) {
                             orphans.remove(name);
                         }
-                        world.note("store", "has " + name);
+                        world.note("store", "has " + name); world.each(invariant -> invariant.stored(name));
                     }
                     // The file stays even if the answer is lost.
                     gate.pass();

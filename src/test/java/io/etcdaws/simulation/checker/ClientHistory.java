@@ -53,8 +53,8 @@ public final class ClientHistory {
                 .sorted(Comparator.comparingLong(Done::revision));
     }
 
-    /** A key that cannot have had this value at the revision. A write without an answer may have any revision that no other write has. */
-    Optional<String> wrongKey(ClusterId cluster, long revision, Map<String, String> values) {
+    /** The keys that cannot have had these values at the revision. A write without an answer may have any revision that no other write has. */
+    List<String> wrongKeys(ClusterId cluster, long revision, Map<String, String> values) {
         List<Done> done = of(cluster).filter(it -> it.revision <= revision).toList();
         Set<String> keys = new TreeSet<>(values.keySet());
         done.forEach(it -> keys.addAll(it.values.keySet()));
@@ -76,8 +76,7 @@ public final class ClientHistory {
                                             .anyMatch(it -> it.receipt().isEmpty()
                                                     && it.cluster().equals(cluster)
                                                     && value.equals(it.values().get(key))));
-                })
-                .findFirst();
+                }).toList();
     }
 
     /** The first write that was acknowledged before the time, and that the revision lacks. It may be of a cluster that followed. */
@@ -100,11 +99,11 @@ public final class ClientHistory {
                 .reduce((one, later) -> later);
     }
 
-    /** Whether a cluster has lost writes, and given their revisions to later ones. */
-    boolean wentBack(ClusterId cluster) {
-        List<Done> all = of(cluster).toList();
-        return all.stream()
-                .anyMatch(one ->
-                        all.stream().anyMatch(later -> later.sentAt.isAfter(one.at) && later.revision <= one.revision));
-    }
+/** The writes that a cluster has lost, and the later ones that got their revisions. */
+Stream<Done> withReusedRevision(ClusterId cluster) {
+List<Done> all = of(cluster).toList();
+return all.stream().filter(one -> all.stream().anyMatch(other -> reuses(one, other) || reuses(other, one)));
+}
+
+private static boolean reuses(Done later, Done lost) { return later.sentAt.isAfter(lost.at) && later.revision <= lost.revision; }
 }

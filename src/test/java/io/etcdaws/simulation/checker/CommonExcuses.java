@@ -2,6 +2,7 @@ package io.etcdaws.simulation.checker;
 
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.program.Program;
 
 /** The excuses that several invariants share. Each method counts, so ask only about a promise that is broken. */
@@ -30,13 +31,10 @@ public record CommonExcuses(Simulation world) {
         return unknownDataDirectory() || world.excuses(Excuse.START_WITHOUT_ONCE, !world.plan.decidesStarts());
     }
 
-    boolean unseenDiskFault() {
-        return world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, world.recovery.diskLostUnseen());
-    }
+boolean unseenDiskFault(SimulatedInstance machine) { return world.diskFaults.touched(machine) && unknownDataDirectory(); }
 
-    boolean rolledBackDisk() {
-        return world.excuses(Excuse.ROLLED_BACK_DISK, world.recovery.diskRolledBack());
-    }
+boolean diskFaultThatTook(Entry entry) {
+return world.excuses(Excuse.ROLLED_BACK_DISK, world.diskFaults.rolledBackUnnoticed(entry)) || (world.diskFaults.took(entry) && unknownDataDirectory()); }
 
     boolean movedData(SimulatedInstance machine) {
         return world.excuses(

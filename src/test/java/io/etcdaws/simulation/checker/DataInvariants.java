@@ -1,10 +1,5 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.DataChoice;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -28,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The program loses no data. */
@@ -37,8 +33,7 @@ public record DataInvariants(Simulation world) {
                 new NoWriteIsLost(),
                 new ACopyNeverStarts(),
                 new OnlyALostClusterIsReplaced(),
-                new NeededDataStays(),
-                new ARestoreTakesTheNewestData());
+                new NeededDataStays());
     }
 
     /** A write that was acknowledged is in the log of every later leader. */
@@ -77,15 +72,16 @@ public record DataInvariants(Simulation world) {
                 return;
             }
             boolean left = world.survivingDisks().anyMatch(disk -> disk.last != null && disk.last.holds(written));
-            if (!world.excusedBy.rolledBackDisk()
-                    && !world.excusedBy.unseenDiskFault()
+            Entry log = Objects.requireNonNull(leader.disk.last);
+// Only a fault that took the entry at which the two logs part can be the cause.
+if (Stream.of(written.firstMissingIn(log), log.firstMissingIn(written)).flatMap(Optional::stream).noneMatch(world.excusedBy::diskFaultThatTook)
                     && !world.excuses(Excuse.UNRECOGNISED_COPY, copyStarted)
                     && !(lostEntriesStarted && world.excusedBy.unexaminedData())
                     && !world.excuses(
                             Excuse.SAME_IDS_AGAIN, world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))
                     && !world.excuses(Excuse.MAJORITY_LOST, !left)) {
-                throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
-            }
+                throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written); }
+acknowledged = null;
         }
 
         @Override
@@ -179,49 +175,6 @@ public record DataInvariants(Simulation world) {
         }
     }
 
-    /** A restore never ends with older data than a running instance had, unless the operator named it. */
-    final class ARestoreTakesTheNewestData extends Invariant {
-        @Override
-        public void choosesData(Candidate data, DataChoice choice) {
-            DataChoice.Criteria criteria = choice.criteria();
-            boolean wanted = criteria.named()
-                    || criteria.goesBack()
-                    || criteria.acceptsLoss()
-                    || !criteria.until().isLatest();
-            DataVersion chosen = data.version();
-            Observation seen = choice.seen();
-            for (SimulatedInstance machine : world.machines()) {
-                DataDisk disk = machine.data;
-                boolean newer = disk != null
-                        && !disk.damaged
-                        && disk.committed != null
-                        && chosen.cluster().equals(Optional.of(disk.cluster))
-                        && disk.committed.state().keys().revision() > chosen.revision();
-                // With --replace, the operator gives up the data of nodes that hang.
-                boolean givenUp = criteria.replace() && seen.peers().get(machine.address) instanceof PeerState.Silent;
-                if (newer
-                        && machine.runs()
-                        && !wanted
-                        && !givenUp
-                        && !world.excusedBy.beingOutside(machine)
-                        && !world.excusedBy.movedData(machine)
-                        && !world.excuses(
-                                Excuse.WRITE_DURING_REPLACE, criteria.replace() && isRecent(chosen.revision() + 1))
-                        && !world.excuses(
-                                Excuse.LATE_RECOVERY,
-                                world.disturbedSince(world.time.now() - MAX_AGE) && isRecent(chosen.revision() + 1))) {
-                    throw violated("the restore takes " + data + ", although " + machine + " has newer data");
-                }
-            }
-        }
-
-        private boolean isRecent(long revision) {
-            return world.clients.writes.stream()
-                    .flatMap(it -> it.receipt().stream())
-                    .anyMatch(it -> it.revision() == revision
-                            && it.at().plusMillis(MAX_AGE).isAfter(world.time.instant()));
-        }
-    }
 
     /** The program never gives up data that the quorum needs. */
     final class NeededDataStays extends Invariant {
@@ -295,9 +248,9 @@ public record DataInvariants(Simulation world) {
                                     .getOrDefault(data.cluster, state)
                                     .find(data.self)
                                     .isEmpty())
-                    && !world.excuses(Excuse.ROLLED_BACK_DISK, data.rolledBack)
+                    && !world.excuses(Excuse.ROLLED_BACK_DISK, data.isRolledBack())
                     && !world.excusedBy.movedData(machine)
-                    && !world.excusedBy.unseenDiskFault()) {
+                    && !world.excusedBy.unseenDiskFault(machine)) {
                 throw violated(what + " while only " + othersWithData(state, machine) + " of "
                         + state.voters().size() + " voters have their data elsewhere");
             }

@@ -145,7 +145,7 @@ public record FormingInvariants(Simulation world) {
                     && !world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, unseen.contains(id))
                     && !world.excuses(
                             Excuse.START_WITHOUT_ONCE, servedOutside.contains(id) && !world.plan.decidesStarts())
-                    && !world.excusedBy.unseenDiskFault()) {
+                    && world.machines().stream().filter(it -> holders.contains(it) || it.hasData(data -> data.cluster.equals(id))).noneMatch(world.excusedBy::unseenDiskFault)) {
                 throw violated("cluster " + id + " has formed beside " + others
                         + (tagged ? ", which the group's tag names" : ", whose data are still there"));
             }
@@ -254,7 +254,10 @@ public record FormingInvariants(Simulation world) {
 
     /** etcd would accept every peers file at the moment it is written. */
     final class FilesAreAccepted extends Invariant {
-        private long changedAt = VirtualTime.NEVER;
+        /** On these machines, etcd may have made data with an earlier file. */
+private final Set<SimulatedInstance> hadFile = new HashSet<>();
+
+private long changedAt = VirtualTime.NEVER;
 
         @Override
         public void committed(SimulatedEtcd leader, Entry entry) {
@@ -284,9 +287,7 @@ public record FormingInvariants(Simulation world) {
                     .refusal()
                     .filter(why -> !excusesRefusal(program, file, why))
                     .ifPresent(why -> {
-                        throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text);
-                    });
-        }
+                        throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text); }); hadFile.add(program.machine); }
 
         private boolean excusesRefusal(Program program, PeersFileText file, String why) {
             long since = world.time.now() - MAX_AGE;
@@ -306,7 +307,7 @@ public record FormingInvariants(Simulation world) {
                             changedAt >= since || foreign.stream().anyMatch(peer -> peer.startedAt >= since))
                     || world.excusedBy.faultSince(since)
                     || world.excusedBy.pause(program, since)
-                    || world.excusedBy.unknownDataDirectory()
+                    || world.excusedBy.unseenDiskFault(program.machine) || (hadFile.contains(program.machine) && world.excusedBy.unknownDataDirectory())
                     || world.excuses(Excuse.OUTDATED_PEER, peers.stream().anyMatch(this::isOutdated))
                     || (!foreign.isEmpty() && world.excusedBy.lostProbe(program, since))
                     // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.

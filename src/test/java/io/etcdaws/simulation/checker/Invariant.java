@@ -1,7 +1,5 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -57,8 +55,6 @@ public abstract class Invariant {
     /** The data of a machine is set aside. */
     public void setsAside(SimulatedInstance machine) {}
 
-    /** A restore has chosen its data, and goes on with it. */
-    public void choosesData(Candidate data, DataChoice choice) {}
 
     /** A restored cluster is about to start. */
     public void restores(ClusterId cluster, boolean replace, long taggedAt) {}
@@ -69,7 +65,10 @@ public abstract class Invariant {
     /** A copy of the program asks etcd to transfer the leadership. */
     public void transfers(Program program) {}
 
-    /** The program is about to delete a file in the store. */
+    /** The store has a new file. */
+public void stored(String file) {}
+
+/** The program is about to delete a file in the store. */
     public void deletes(String file) {}
 
     public void round(Program program, Round round) {}

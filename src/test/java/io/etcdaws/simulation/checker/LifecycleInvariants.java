@@ -106,8 +106,7 @@ public record LifecycleInvariants(Simulation world) {
         }
 
         private boolean excusesLoss(SimulatedInstance machine, Entry written) {
-            return world.excusedBy.unseenDiskFault()
-                    || world.excusedBy.rolledBackDisk()
+            return world.excusedBy.unseenDiskFault(machine) || world.excusedBy.diskFaultThatTook(written)
                     || world.excusedBy.movedData(machine)
                     || world.excuses(
                             Excuse.UNKNOWN_DATA_DIRECTORY,

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import java.util.List;
+import io.etcdaws.simulation.Plan;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -17,10 +17,14 @@ public final class MomentCounts {
 
     private final Map<String, Map<Outcome, Long>> rows = new ConcurrentSkipListMap<>();
 
-    void count(String command, boolean withoutFault, Outcome outcome) {
-        for (String row : withoutFault ? List.of(command, command + ", without a fault") : List.of(command)) {
-            rows.computeIfAbsent(row, any -> new ConcurrentHashMap<>()).merge(outcome, 1L, Long::sum);
-        }
+    void count(String command, Plan plan, Outcome outcome) {
+count(command, outcome);
+if (plan.steps().isEmpty()) { count(command + ", without a fault", outcome); }
+if (plan.isShipped()) { count(command + ", in the shipped shape", outcome); }
+}
+
+private void count(String row, Outcome outcome) {
+rows.computeIfAbsent(row, any -> new ConcurrentHashMap<>()).merge(outcome, 1L, Long::sum);
     }
 
     public void print() {

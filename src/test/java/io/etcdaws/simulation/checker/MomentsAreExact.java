@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -142,7 +143,7 @@ public final class MomentsAreExact extends Invariant {
         List<Mistake> mistakes = mistakesOf(answer, result);
         for (Mistake mistake : mistakes) {
             world.note("checker", "wrong: " + gives + ", but " + mistake.what);
-            if (!world.excuses(Excuse.REVISIONS_REUSED, history.wentBack(answer.cluster))
+            if (!world.excuses(Excuse.REVISIONS_REUSED, history.withReusedRevision(answer.cluster).anyMatch(mistake.concerns))
                     && !mistake.excused.getAsBoolean()) {
                 world.fail(violated(gives + ", but " + mistake.what));
                 return;
@@ -151,31 +152,31 @@ public final class MomentsAreExact extends Invariant {
         count(answer.command, mistakes.isEmpty() ? MomentCounts.Outcome.EXACT : MomentCounts.Outcome.EXCUSED);
     }
 
-    private record Mistake(String what, BooleanSupplier excused) {}
+    private record Mistake(String what, Predicate<Done> concerns, BooleanSupplier excused) {}
 
     private List<Mistake> mistakesOf(Answer answer, DatabaseImage result) {
         List<Mistake> found = new ArrayList<>();
         Moment moment = answer.question.moment();
         Map<String, String> values = result.keys().values();
-        history.wrongKey(answer.cluster, moment.revision().orElse(answer.revision), values)
-                .ifPresent(key -> found.add(new Mistake(key + " is wrong in " + values, () -> false)));
+        history.wrongKeys(answer.cluster, moment.revision().orElse(answer.revision), values)
+                .forEach(key -> found.add(new Mistake(key + " is wrong in " + values, it -> it.values().containsKey(key), () -> false)));
         if (moment.revision().orElse(answer.revision) != answer.revision) {
-            found.add(new Mistake("that is another revision", () -> false));
+            found.add(new Mistake("that is another revision", any -> false, () -> false));
         }
-        if (result.wrongValues() != 0) {
-            found.add(new Mistake("it has a member's wrong values", () -> causes.excuseWrongValues(answer)));
+        if (result.wrongValues() != 0 && !answer.question.acceptsSuspect()) {
+            found.add(new Mistake("it has a member's wrong values", any -> false, () -> causes.excuseWrongValues(answer)));
         }
         moment.time().ifPresent(time -> {
             history.missing(answer.cluster, answer.revision, time)
                     .ifPresent(write -> found.add(
-                            new Mistake("it lacks " + write, () -> causes.excuseMissing(answer, write, time))));
+                            new Mistake("it lacks " + write, write::equals, () -> causes.excuseMissing(answer, write, time))));
             history.surplus(answer.cluster, answer.revision, time)
-                    .ifPresent(write -> found.add(new Mistake("it has " + write, causes::excuseSurplus)));
+                    .ifPresent(write -> found.add(new Mistake("it has " + write, write::equals, causes::excuseSurplus)));
         });
         return found;
     }
 
     private void count(String command, MomentCounts.Outcome outcome) {
-        world.coverage.moments.count(command, world.plan.steps().isEmpty(), outcome);
+        world.coverage.moments.count(command, world.plan, outcome);
     }
 }

@@ -75,7 +75,7 @@ public record ProgressInvariants(Simulation world) {
                             .whyOperatorIsNeeded()
                             .filter(it -> world.excuses(it, true))
                             .isEmpty()
-                    && !world.excuses(Excuse.NO_PERIODIC_MODE, oneShot)) {
+                    && !world.excuses(Excuse.NO_PERIODIC_MODE, oneShot && world.recovery.needsPeriodicMode())) {
                 String rounds = world.aws.machines().stream()
                         .flatMap(machine -> machine.programs.stream())
                         .map(it -> "\n  " + it + ": " + (it.last == null ? "nothing yet" : Transcript.round(it.last)))

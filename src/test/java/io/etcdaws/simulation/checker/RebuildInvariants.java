@@ -33,7 +33,7 @@ public record RebuildInvariants(Simulation world) {
     }
 
     /** Whether a node that stays in the group removes the member whose data it has. */
-    private static boolean isRebuild(InFlight flight) {
+    static boolean isRebuild(InFlight flight) {
         return flight.change() instanceof Remove remove
                 && flight.machine().hasDataOf(remove.member().id())
                 && flight.machine().rebuilt.contains(remove.member().id())

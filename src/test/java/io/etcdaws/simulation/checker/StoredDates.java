@@ -2,8 +2,10 @@ package io.etcdaws.simulation.checker;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -40,7 +42,12 @@ public record StoredDates(Map<String, byte[]> files) {
         });
     }
 
-    boolean isSuspect(String snapshot) {
+    boolean isSavedBy(String description, MemberId member) {
+byte[] text = files.get(description);
+return text != null && new JsonPrimitive(member.toString()).equals(JsonParser.parseString(new String(text, StandardCharsets.UTF_8)).getAsJsonObject().get("savedBy"));
+}
+
+boolean isSuspect(String snapshot) {
         return files.entrySet().stream()
                 .anyMatch(it -> it.getKey().endsWith(snapshot.replace("/", "/suspect-") + ".txt")
                         || (it.getKey().endsWith(snapshot + ".json")

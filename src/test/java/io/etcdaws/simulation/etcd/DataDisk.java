@@ -22,10 +22,8 @@ public final class DataDisk {
     /** The disk of another machine that this one was copied from. */
     public @Nullable DataDisk original;
 
-    /**
-     * Whether the data is older than the writes this member acknowledged. The program cannot detect this from the disk.
-     */
-    public boolean rolledBack;
+/** Where the log ended before the disk was rolled back. */
+public int rolledBackFrom;
 
     /** The last entry that a leader has missed in this log, although its member had acknowledged it. */
     int missed;
@@ -71,7 +69,7 @@ public final class DataDisk {
     public DataDisk copy() {
         DataDisk copy = new DataDisk(cluster, self, told, null);
         copy.writtenOn = writtenOn;
-        copy.rolledBack = rolledBack;
+        copy.rolledBackFrom = rolledBackFrom;
         copy.damaged = damaged;
         copy.applied = applied;
         copy.acknowledgedApplied = acknowledgedApplied;
@@ -91,7 +89,10 @@ public final class DataDisk {
         return members().stream().anyMatch(member -> member.id().equals(id));
     }
 
-    public boolean hasShortLog() {
+    /** Whether the log still lacks entries that a rollback took. */
+public boolean isRolledBack() { return rolledBackFrom > lastIndex(); }
+
+public boolean hasShortLog() {
         return applied != null && applied.index() > lastIndex();
     }
 
@@ -103,7 +104,10 @@ public final class DataDisk {
         return hasLostEntries() || missed > lastIndex();
     }
 
-    public int lastIndex() {
+    /** Whether the database can be read, and has the entry. */
+public boolean hasApplied(Entry entry) { Entry newest = hasShortLog() ? applied : committed; return !damaged && newest != null && newest.holds(entry); }
+
+public int lastIndex() {
         return last == null ? 0 : last.index();
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,4 +45,11 @@ public record Entry(@Nullable Entry before, int index, int term, ClusterState st
     public String toString() {
         return index + "@" + term;
     }
+
+/** The first entry of this log that the other one lacks. */
+public Optional<Entry> firstMissingIn(Entry other) {
+Optional<Entry> first = Optional.empty();
+for (Entry entry = this; entry != null && !other.holds(entry); entry = entry.before) { first = Optional.of(entry); }
+return first;
+}
 }

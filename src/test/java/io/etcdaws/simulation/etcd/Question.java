@@ -7,10 +7,10 @@ import io.etcdaws.simulation.checker.StoredDates;
 /**
  * An operator asks for a moment.
  *
+ * @param at when, in milliseconds
  * @param stored what the store had then
+ * @param acceptsSuspect whether the operator has read that the data is suspect, and asks for it all the same
  */
-public record Question(Moment moment, StoredDates stored) {
-    public Question(Simulation world, Moment moment) {
-        this(moment, StoredDates.of(world));
-    }
+public record Question(Moment moment, long at, StoredDates stored, boolean acceptsSuspect) {
+public Question(Simulation world, Moment moment) { this(moment, world.time.now(), StoredDates.of(world), false); }
 }

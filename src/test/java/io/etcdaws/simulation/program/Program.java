@@ -18,6 +18,7 @@ import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
@@ -101,7 +102,10 @@ public final class Program {
     /** When the last round ended. */
     public long roundEnded = VirtualTime.NEVER;
 
-    public boolean inRound = true;
+    /** When a round last saw the member on this node serve. */
+public long sawMemberAt = VirtualTime.NEVER;
+
+public boolean inRound = true;
 
     /** When a fault last cost it the answer to a call beside the rounds. */
     public long maintenanceFailedAt = VirtualTime.NEVER;
@@ -388,7 +392,8 @@ public final class Program {
                 last = round;
                 inRound = false;
                 roundEnded = world.time.now();
-                jobPorts.jobs.ended(round);
+                if (round.observation().filter(seen -> seen.ownEtcd() instanceof PeerState.Serving).isPresent()) { sawMemberAt = roundEnded; }
+jobPorts.jobs.ended(round);
                 world.round(Program.this, round);
                 settledBefore = round.settled();
             }

@@ -1,7 +1,9 @@
 package io.etcdaws.simulation.program;
 
+import io.etcdaws.backup.restore.AdvisedRefusal;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
+import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -12,9 +14,10 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.os.Threads;
-import io.etcdaws.simulation.Plan;
+import io.etcdaws.simulation.Clients;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.checker.StoredDates;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.Keys;
@@ -26,52 +29,51 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator runs the real restore on a machine. If it refuses, the operator accepts the loss, or names an old file. If it is killed,
+ * An operator runs the real restore on a machine. If it refuses, the operator runs the advised command some time later. If it is killed,
  * the operator runs it again.
  */
 public final class RestoreRun extends SimulatedPorts {
     private static final long RUN_AGAIN = 10_000;
-    private static final int MOST_STEPS = 70;
+    private static final int MOST_STEPS = 70; private static final int MOST_ADVICE = 4; private static final long LONGEST_THOUGHT = 30_000;
 
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
-    private Restore.Request request;
+    private final Intent intent; private final Set<Clients.Write> outOfReach = new HashSet<>(); private boolean hasOldFile; private boolean planned;
     private int stepsUntilKill = -1;
     private long taggedAt;
-    private Optional<RestorePlan.Begin> unclaimed = Optional.empty();
+    
     private @Nullable RestoreDisk disk;
     private @Nullable Program observer;
 
-    private RestoreRun(Simulation world, SimulatedInstance machine, Restore.Request request) {
-        super(world, machine);
-        this.request = request;
+    private RestoreRun(Simulation world, SimulatedInstance machine, Intent intent) { super(world, machine); this.intent = intent;
     }
 
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         Moment until = amount % 4 == 3 ? world.moments.draw(world.random) : Moment.LATEST;
-        RestoreRun run = new RestoreRun(world, machine, request(Restore.Request.LATEST, until, amount % 2 == 1, false));
+        RestoreRun run = new RestoreRun(world, machine, new Intent(request(Restore.Request.LATEST, until, amount % 2 == 1, false))); run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
     }
 
     /** Repeats the command that was interrupted on this machine, or else restores the latest data. */
-    public static void repeat(Simulation world, SimulatedInstance machine) {
+    public static void latest(Simulation world, SimulatedInstance machine) {
         new RestoreRun(
                         world,
                         machine,
-                        machine.unfinished.orElse(request(Restore.Request.LATEST, Moment.LATEST, false, false)))
+                        machine.unfinished.orElseGet(() -> new Intent(request(Restore.Request.LATEST, Moment.LATEST, false, false))))
                 .start();
     }
 
     private void start() {
-        if (!world.plan.examinesData()
-                || world.plan.has(Plan.Option.ONE_SHOT)
+        if (!world.plan.hasPackagedUnits()
                 || !machine.runs()
                 || !machine.inGroup
                 || machine.restore != null) {
@@ -85,38 +87,54 @@ public final class RestoreRun extends SimulatedPorts {
         });
     }
 
-    private String run(RestoreDisk files) throws IOException {
-        world.note(
-                "operator",
-                "restores a snapshot on " + machine + ": " + RealFiles.withoutRandomNames(request.source())
-                        + request.until().asOption() + (request.replace() ? " --replace" : ""));
-        boolean planned = false;
-        try (Restore restore = restore(files.directory, files, request)) {
-            Question question = new Question(world, request.until());
-            RestorePlan plan = restore.plan();
-            planned = true;
-            if (plan instanceof RestorePlan.Begin begin) {
-                world.moments.planned(question, begin);
-                unclaimed = Optional.of(begin);
-            }
-            taggedAt = world.time.now();
-            restore.apply(plan);
-            machine.unfinished = Optional.empty();
-            world.coverage.acted(
-                    plan instanceof RestorePlan.Begin ? "restored a cluster" : "finished an interrupted restore");
-            return "is done";
-        } catch (CommandFailed | IOException e) {
-            String why = String.valueOf(e.getMessage());
-            say(why);
-            if (planned || !request.source().equals(Restore.Request.LATEST)) {
-                return "fails";
-            }
-            boolean advised = why.contains(DataChoice.ACCEPT_LOSS) && !request.acceptsLoss();
-            request = request(
-                    advised ? request.source() : oldFile().toString(), Moment.LATEST, request.replace(), advised);
-        }
-        return run(files);
-    }
+private String run(RestoreDisk files) throws IOException {
+Restore.Request request = intent.request;
+world.note("operator", "restores a snapshot on " + machine + ": " + RealFiles.withoutRandomNames(request.source()) + request.until().asOption() + (request.replace() ? " --replace" : "") + (request.acceptsLoss() ? " " + DataChoice.ACCEPT_LOSS : ""));
+try (Restore restore = restore(files.directory, files, request)) {
+Question question = new Question(request.until(), world.time.now(), StoredDates.of(world), intent.acceptsSuspect);
+RestorePlan plan = restore.plan();
+lookAround();
+planned = true;
+if (plan instanceof RestorePlan.Begin begin) { world.moments.planned(question, begin); }
+if (request.replace()) { intent.givenUp.addAll(outOfReach); }
+taggedAt = world.time.now();
+restore.apply(plan);
+machine.unfinished = Optional.empty();
+world.coverage.acted(plan instanceof RestorePlan.Begin ? "restored a cluster" : "finished an interrupted restore");
+return "is done";
+} catch (AdvisedRefusal e) {
+say(String.valueOf(e.getMessage()));
+follow(e);
+return "is refused";
+} catch (CommandFailed | IOException e) {
+say(String.valueOf(e.getMessage()));
+}
+if (planned || !hasOldFile) { return "fails"; }
+hasOldFile = false;
+intent.goesBack = true;
+intent.request = request(oldFile().toString(), Moment.LATEST, request.replace(), false);
+return run(files);
+}
+
+/** Notes what the operator finds in the group while the command runs. */
+private void lookAround() {
+outOfReach.addAll(world.losses.outOfReachOf(machine));
+boolean servesOrIsCorrupt = world.leader().isPresent() || world.etcd.anyProcess(it -> world.api.database(it.disk).corrupt());
+intent.goesBack |= !planned && intent.advised == 0 && intent.request.replace() && servesOrIsCorrupt;
+}
+
+private void follow(AdvisedRefusal refusal) {
+lookAround();
+Advice advice = refusal.advice();
+intent.request = intent.request.following(advice);
+if (advice.acceptsLoss() || !intent.request.isLatest() || !advice.until().isLatest()) { intent.givenUp.addAll(outOfReach); }
+intent.acceptsSuspect |= String.valueOf(refusal.getMessage()).contains("suspect");
+if (++intent.advised > MOST_ADVICE) { return; }
+world.coverage.acted("followed the advice of a restore");
+long thought = world.random.nextLong(LONGEST_THOUGHT);
+world.operator.staysBusyFor(thought);
+world.time.after(thought, () -> new RestoreRun(world, advice.on().flatMap(world.aws::machine).orElse(machine), intent).start());
+}
 
     private Path oldFile() throws IOException {
         Path file =
@@ -126,15 +144,15 @@ public final class RestoreRun extends SimulatedPorts {
 
     private void places(DataDisk data) {
         // A run that finishes an interrupted one need not repeat its --replace.
-        boolean replace = request.replace()
-                || machine.unfinished.filter(Restore.Request::replace).isPresent();
+        boolean replace = intent.request.replace()
+                || machine.unfinished.filter(it -> it.request.replace()).isPresent();
         world.each(invariant -> invariant.restores(data.cluster, replace, taggedAt));
-        world.moments.placed(data);
+        world.moments.placed(data); world.losses.placed(Objects.requireNonNull(data.committed), machine.unfinished.orElse(intent)::acceptsLossOf);
     }
 
     public void kill() {
         end("is killed");
-        world.time.after(RUN_AGAIN, () -> new RestoreRun(world, machine, request).start());
+        world.time.after(RUN_AGAIN, () -> new RestoreRun(world, machine, intent).start());
     }
 
     private void end(String how) {
@@ -163,7 +181,7 @@ public final class RestoreRun extends SimulatedPorts {
 
     @Override
     public Observation observe() throws CommandFailed {
-        CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
+        lookAround(); CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
         world.time.after(0, () -> {
             if (!process.killed) {
                 observer = new Program(world, machine, Mode.PLAN, answer::complete);
@@ -171,8 +189,7 @@ public final class RestoreRun extends SimulatedPorts {
         });
         Observation seen =
                 Threads.await(answer).orElseThrow(() -> new CommandFailed(ExitCode.AWS, "AWS does not answer"));
-        pass(0);
-        if (seen.waitsAt(Transition.TERMINATING)) {
+        pass(0); lookAround(); if (seen.waitsAt(Transition.TERMINATING)) {
             world.hooks.extend(machine, Transition.TERMINATING);
         }
         return seen;
@@ -181,9 +198,7 @@ public final class RestoreRun extends SimulatedPorts {
     @Override
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
         if (tag.restore().isPresent() && !seen.tag().equals(Optional.of(tag))) {
-            unclaimed.ifPresent(plan -> world.each(invariant -> invariant.choosesData(plan.data(), plan.choice())));
-            unclaimed = Optional.empty();
-            machine.unfinished = Optional.of(request);
+            machine.unfinished = Optional.of(intent);
             taggedAt = world.time.now();
         }
         super.writeTag(tag, seen);

@@ -82,8 +82,9 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     /** Whether changes that were recorded up to a revision may be better than all that runs or lies on a disk, which needs no replay. */
     public boolean needsChanges(Candidate snapshot, long lastRecorded) {
         Candidate replayed = snapshot.withChanges(lastRecorded, Optional.empty());
-        return !criteria.until().isLatest()
-                || latest().filter(best -> best.isStored() || isNewer(replayed, best))
+        return !criteria.until().isLatest() || mayBeNewestWithChanges(replayed); }
+
+private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().filter(best -> best.isStored() || isNewer(replayed, best))
                         .isPresent();
     }
 

@@ -1,0 +1,96 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.InFlight;
+import io.etcdaws.simulation.program.Program;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.zip.GZIPInputStream;
+
+/** A snapshot with a member's wrong values is marked as suspect if a right majority served when it was saved, or has outvoted the member since. */
+public final class WrongSnapshotsAreMarked extends Invariant {
+    /** In milliseconds: longer than a round, in which a node sees who serves, or tries a failed job again. */
+    private static final long SOON = 45_000;
+
+    private record Outvoted(Program program, MemberId member, long at) {}
+
+    private final Simulation world;
+    /** The descriptions of the snapshots with wrong values. */
+    private final Set<String> wrong = new TreeSet<>();
+    private final Map<String, Long> exposedAt = new HashMap<>();
+    private final List<Outvoted> outvoted = new ArrayList<>();
+
+    public WrongSnapshotsAreMarked(Simulation world) { this.world = world; }
+
+    @Override
+    public void stored(String file) {
+        byte[] data = world.store.files.get(file.replace(".json", ".db.gz"));
+        if (file.endsWith(".json") && data != null && hasWrongValues(data)) {
+            wrong.add(file);
+            if (world.steadiness.ofCluster() > SOON && world.steadiness.ofStore() > SOON && hasRightMajority()) {
+                requireMark(file);
+            }
+        }
+    }
+
+    private static boolean hasWrongValues(byte[] compressed) {
+        try (InputStream data = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
+            return DatabaseImage.of(data.readAllBytes()).wrongValues() != 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A simulated restore asks for no hashes. */
+    private boolean hasRightMajority() {
+        Predicate<SimulatedEtcd> right = it -> it.disk.wrongValues == 0 && world.etcd.healthy(it) && !world.etcd.anyProcess(other -> !world.network.connected(it.address(), other.address()));
+        return world.aws.inGroup().allMatch(it -> it.restore == null) && world.leader().filter(leader -> leader.state().hasQuorumOf(voter -> world.etcd.processesOf(voter.id()).anyMatch(right))).isPresent();
+    }
+
+    @Override
+    public void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
+        if (RebuildInvariants.isRebuild(flight) && flight.machine().hasData(it -> it.wrongValues != 0 && !it.damaged && !it.lacksAcknowledgedEntries()) && !wrong.isEmpty()) {
+            outvoted.add(new Outvoted(flight.program(), voter.id(), world.time.now()));
+        }
+    }
+
+    @Override
+    public void tick() {
+        outvoted.removeIf(it -> !it.program.alive() || it.program.pausedSince(it.at) || world.store.lostAt > it.at - SOON);
+        for (Outvoted one : List.copyOf(outvoted)) {
+            if (Math.min(world.time.now() - one.at, world.steadiness.ofStore()) > SOON) {
+                outvoted.remove(one);
+                wrong.stream().filter(file -> StoredDates.of(world).isSavedBy(file, one.member)).forEach(this::requireMark);
+            }
+        }
+    }
+
+    @Override
+    public boolean isPending() { return !outvoted.isEmpty(); }
+
+    private void requireMark(String file) {
+        String snapshot = file.substring(file.indexOf('/') + 1).replace(".json", "");
+        exposedAt.putIfAbsent(snapshot, world.time.now());
+        if (!StoredDates.of(world).isSuspect(snapshot)) {
+            throw violated("snapshot " + snapshot + " has wrong values, and is not marked as suspect");
+        }
+    }
+
+    boolean wasExposedBefore(String snapshot, long moment) {
+        return exposedAt.getOrDefault(snapshot, Long.MAX_VALUE) < moment && world.store.lostAt < exposedAt.getOrDefault(snapshot, 0L);
+    }
+}

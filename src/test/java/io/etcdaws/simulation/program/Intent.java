@@ -1,0 +1,30 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.simulation.Clients;
+import java.util.HashSet;
+import java.util.Set;
+
+/** What an operator means by a restore, over all its commands. It follows from the world, and never from what the program makes of it. */
+public final class Intent {
+    /** The command that the operator runs, or runs next. */
+    Restore.Request request;
+
+    /** Whether the operator wants older data: a moment, an old file, or the last snapshot of a cluster that serves. */
+    boolean goesBack;
+
+    boolean acceptsSuspect;
+
+    /** How often the operator has followed advice. */
+    int advised;
+
+    /** The writes that were out of reach when the operator agreed to lose what is out of reach. */
+    final Set<Clients.Write> givenUp = new HashSet<>();
+
+    Intent(Restore.Request request) {
+        this.request = request;
+        this.goesBack = !request.until().isLatest();
+    }
+
+    boolean acceptsLossOf(Clients.Write write) { return goesBack || givenUp.contains(write); }
+}
