@@ -5,8 +5,10 @@ import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.SnapshotsOnly;
 import io.etcdaws.backup.snapshot.Catalog;
 import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.LostDescription;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.Shell;
@@ -19,14 +21,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +104,42 @@ public final class Backup {
         return unreadable;
     }
 
-    /** The clusters whose snapshots cannot be listed, with the reason. */
+    /**
+     * If the newest snapshot has lost its description, makes one from its data, for this reader only. Whether it was suspect is not known.
+     *
+     * @param scratch where the data is unpacked for a moment
+     * @param room the most bytes that fit there
+     */
+    public Optional<Snapshot> recoverNewest(Path scratch, long room) throws IOException {
+        Catalog all = catalog();
+        Optional<SnapshotId> lost = dataFiles.keySet().stream()
+                .max(Comparator.comparing(SnapshotId::at))
+                .filter(id ->
+                        all.readable().stream().allMatch(it -> it.id().at().isBefore(id.at())))
+                .filter(id -> all.unreadable().stream().noneMatch(it -> it.id().equals(id)));
+        if (lost.isEmpty()) {
+            return Optional.empty();
+        }
+        Snapshot recovered = LostDescription.recover(snapshots, lost.get(), scratch, room);
+        catalog = new Catalog(
+                Stream.concat(Stream.of(recovered), all.readable().stream()).toList(),
+                all.unreadable(),
+                all.unlisted());
+        return Optional.of(recovered);
+    }
+
+    /** A warning for each snapshot that has only one of its two files. */
+public List<String> incomplete() throws IOException {
+Catalog all = catalog();
+Map<SnapshotId, String> undescribed = unreadable();
+all.unreadable().forEach(it -> undescribed.remove(it.id()));
+Set<SnapshotId> withData = snapshots.dataFiles().keySet();
+return Stream.concat(
+ undescribed.keySet().stream().map(id -> "Snapshot " + id + " has no description, or is still being saved. restore and export offer its data if no other leads as far"),
+ all.readable().stream().filter(it -> !withData.contains(it.id())).map(it -> "Snapshot " + it.id() + " cannot be restored, because its data file is missing")).toList();
+}
+
+/** The clusters whose snapshots cannot be listed, with the reason. */
     public Map<ClusterId, String> unlisted() throws IOException {
         Map<ClusterId, String> unlisted = new LinkedHashMap<>();
         catalog().unlisted().forEach((cluster, failure) -> unlisted.put(cluster, String.valueOf(failure.getMessage())));
@@ -147,9 +188,9 @@ public final class Backup {
     private Moment prove(Instant time, RevisionFinder finder, Consumer<String> progress)
             throws IOException, CommandFailed {
 
-        try {
-            return finder.prove(time, RevisionFinder.FOR_THE_RECORDER, progress);
-        } catch (RevisionFinder.Unproven e) {
+        Optional<Moment> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
+try { return finder.prove(time, ofSnapshot.isPresent() ? Duration.ZERO : RevisionFinder.FOR_THE_RECORDER, progress); } catch (RevisionFinder.Unproven e) {
+if (ofSnapshot.isPresent()) { return ofSnapshot.get(); }
             boolean tooEarly = catalog().problem().isEmpty()
                     && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
             throw new CommandFailed(
@@ -163,7 +204,17 @@ public final class Backup {
         }
     }
 
-    /** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
+    private Optional<Moment> withoutChanges(Instant time) throws IOException {
+List<SnapshotsOnly.Saved> saved = catalog().readable().stream().filter(it -> !it.isSuspect() && !it.beforeRestore()).map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy())).toList();
+Map<ClusterId, Instant> recordedSince = new HashMap<>();
+try {
+for (ClusterId cluster : snapshots.recordedClusters()) { changesOf(cluster).first().ifPresent(file -> recordedSince.put(cluster, file.at())); }
+} catch (IOException e) { return Optional.empty(); // Changes may exist, so the time needs a proof.
+}
+return SnapshotsOnly.momentOf(time, saved, recordedSince);
+}
+
+/** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
     public FetchedChanges fetchChanges(ClusterId cluster, long after, Moment until, long horizon, Path directory)
             throws IOException {
         return FetchedChanges.from(changesOf(cluster), after, until, horizon, directory);

@@ -5,6 +5,9 @@ import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.CommandFailed;
@@ -28,10 +31,13 @@ import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -137,10 +143,17 @@ public final class ClusterAccess {
         return settings.etcd().endpoint(address);
     }
 
-    public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
+    public Map<InstanceId, Instance> lookUp(Node self, Set<InstanceId> ids) throws CommandFailed {
+        return await(() -> aws().lookUp(self, ids, Set.of())).byId();
+    }
 
+    public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
+        return await(() -> action.apply(aws().actions()));
+    }
+
+    private <T> T await(Supplier<CompletionStage<T>> call) throws CommandFailed {
         try {
-            return BlockingCall.await(settings.aws(), () -> action.apply(aws().actions()));
+            return BlockingCall.await(settings.aws(), call);
         } catch (AwsFailure e) {
             throw new CommandFailed(ExitCode.AWS, e.getMessage());
         }

@@ -10,9 +10,11 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,6 +124,16 @@ final class MachineFiles implements LocalFiles {
     @Override
     public Examination examine() {
         return examiner.examine();
+    }
+
+    @Override
+    public OptionalLong stoppedRevision(ClusterId cluster) {
+        return new StoppedDatabase(data).revision(cluster);
+    }
+
+    @Override
+    public MemberSnapshot stoppedSnapshot() throws IOException {
+        return new StoppedDatabase(data).snapshot();
     }
 
     @Override

@@ -47,8 +47,15 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
      * @param on the instance that restores the snapshot
      * @param fenced the instances that have confirmed that they hold no old data
      * @param replace whether the operator wants it although a cluster serves
+     * @param limit empty if the operator has given up whatever the nodes have
      */
-    public record PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
+    public record PendingRestore(
+            InstanceId on, List<InstanceId> fenced, boolean replace, Optional<RevisionLimit> limit) {
+
+        public PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
+            this(on, fenced, replace, Optional.empty());
+        }
+
         public PendingRestore {
             fenced = fenced.stream().distinct().sorted().toList();
         }
@@ -56,6 +63,10 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         @Override
         public String toString() {
             return on + (fenced.isEmpty() ? "" : FENCED + joined(fenced));
+        }
+
+        private PendingRestore with(Optional<RevisionLimit> other) {
+            return new PendingRestore(on, fenced, replace, other);
         }
 
         private static Optional<PendingRestore> parse(String text, boolean replace) {
@@ -71,7 +82,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         }
     }
 
-    /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all. */
+    /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all, and then the limit of a restore. */
     public ClusterTag {
         List<String> kept = new ArrayList<>(
                 replaced.stream().distinct().filter(old -> !old.equals(cluster)).toList());
@@ -79,6 +90,9 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
             kept.remove(kept.size() - 1);
         }
         replaced = List.copyOf(kept);
+        if (restore.isPresent() && text(cluster, kept, forming, restore).length() > LONGEST) {
+            restore = restore.map(it -> it.with(Optional.empty()));
+        }
     }
 
     /** The tag of a first cluster. */
@@ -103,13 +117,18 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
     private static ClusterTag split(String text) {
         int at = text.indexOf(REPLACES);
         String present = at < 0 ? text : text.substring(0, at);
-        List<String> replaced = at < 0
+        List<String> words = at < 0
                 ? List.of()
                 : List.of(text.substring(at + REPLACES.length()).strip().split("\\p{javaWhitespace}+"));
+        List<String> replaced =
+                words.stream().filter(it -> RevisionLimit.parse(it).isEmpty()).toList();
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
         if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {
-            Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace);
+            Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace)
+                    .map(it -> it.with(words.stream()
+                            .flatMap(word -> RevisionLimit.parse(word).stream())
+                            .findFirst()));
             if (restore.isPresent()) {
                 return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);
             }
@@ -171,8 +190,22 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         return new ClusterTag(cluster, replaced, forming, restore.map(it -> {
             Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
             return new PendingRestore(
-                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace());
+                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace(), it.limit());
         }));
+    }
+
+    /** The limit of the restore that is under way. */
+    public Optional<RevisionLimit> limit() {
+        return restore.flatMap(PendingRestore::limit);
+    }
+
+    public ClusterTag withLimit(Optional<RevisionLimit> limit) {
+        return new ClusterTag(cluster, replaced, forming, restore.map(it -> it.with(limit)));
+    }
+
+    /** With an instance whose data is newer than the restore may replace. */
+    public ClusterTag withNewerDataOn(InstanceId instance) {
+        return withLimit(limit().map(it -> it.exceeded(instance)));
     }
 
     /** The tag after a cluster has started to serve. It may differ from the one that was forming. */
@@ -189,10 +222,14 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
     private static String text(
             String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
         String state = restore.map(it -> it.replace() ? REPLACING : RESTORING).orElse(forming ? FORMING : "");
+        List<String> words = new ArrayList<>(replaced);
+        // Earlier versions take the first word for the predecessor, and drop the last words of a long tag.
+        restore.flatMap(PendingRestore::limit)
+                .ifPresent(limit -> words.add(Math.min(1, words.size()), limit.toString()));
         return state
                 + cluster
                 + restore.map(it -> ON + it).orElse("")
-                + (replaced.isEmpty() ? "" : REPLACES + String.join(" ", replaced));
+                + (words.isEmpty() ? "" : REPLACES + String.join(" ", words));
     }
 
     private static String joined(List<InstanceId> ids) {

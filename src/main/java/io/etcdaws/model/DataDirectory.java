@@ -5,6 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * etcd's data on this node's disk.
@@ -13,13 +14,15 @@ import java.util.Optional;
  * @param identity the member that the data belongs to; empty if it cannot be read
  * @param writtenOn the instance on which etcd last used this data; empty if no note says so
  * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
+ * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link RevisionLimit}, or while etcd runs
  */
 public record DataDirectory(
         Content content,
         Optional<Identity> identity,
         Optional<InstanceId> writtenOn,
         Optional<String> unreadableNote,
-        Examination examination) {
+        Examination examination,
+        OptionalLong revision) {
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -43,7 +46,7 @@ public record DataDirectory(
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
     public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
-        this(content, identity, writtenOn, Optional.empty(), Examination.NONE);
+        this(content, identity, writtenOn, Optional.empty(), Examination.NONE, OptionalLong.empty());
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
@@ -51,15 +54,19 @@ public record DataDirectory(
     }
 
     public DataDirectory writtenOn(InstanceId instance) {
-        return new DataDirectory(content, identity, Optional.of(instance), Optional.empty(), examination);
+        return new DataDirectory(content, identity, Optional.of(instance), Optional.empty(), examination, revision);
     }
 
     public DataDirectory withUnreadableNote(String problem) {
-        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem), examination);
+        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem), examination, revision);
     }
 
     public DataDirectory with(Examination found) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, found);
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision);
+    }
+
+    public DataDirectory atRevision(OptionalLong read) {
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, read);
     }
 
     /** The proof that this data is bad. A proof about other data, which was here before, does not count. */

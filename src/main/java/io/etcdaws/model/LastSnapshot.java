@@ -12,10 +12,11 @@ import java.util.Optional;
  *
  * @param possible whether a snapshot location is configured
  * @param attempt the last one that has ended
+ * @param stopsEtcd whether an attempt has begun that stops etcd. The others may never learn of the last write that it has acknowledged
  */
-public record LastSnapshot(boolean possible, Optional<Attempt> attempt) {
-    public static final LastSnapshot IMPOSSIBLE = new LastSnapshot(false, Optional.empty());
-    public static final LastSnapshot NONE_YET = new LastSnapshot(true, Optional.empty());
+public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean stopsEtcd) {
+    public static final LastSnapshot IMPOSSIBLE = new LastSnapshot(false, Optional.empty(), false);
+    public static final LastSnapshot NONE_YET = new LastSnapshot(true, Optional.empty(), false);
 
     /** An interrupted instance has two minutes, and accepts writes until its end. */
     private static final Duration WHILE_INTERRUPTED = Duration.ofSeconds(30);
@@ -43,12 +44,19 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt) {
     public record Attempt(Cause cause, Instant endedAt, Optional<String> failure) {}
 
     public LastSnapshot with(Attempt ended) {
-        return new LastSnapshot(possible, Optional.of(ended));
+        return new LastSnapshot(possible, Optional.of(ended), stopsEtcd);
+    }
+
+    public LastSnapshot stoppingEtcd() {
+        return new LastSnapshot(possible, attempt, true);
     }
 
     /** Forgets the snapshot of a shutdown that was called off. */
     public LastSnapshot in(Group group) {
-        return group.desiredCapacity() > 0 && attemptFor(Cause.SHUTDOWN).isPresent() ? NONE_YET : this;
+        return group.desiredCapacity() > 0
+                        && (stopsEtcd || attemptFor(Cause.SHUTDOWN).isPresent())
+                ? NONE_YET
+                : this;
     }
 
     public Optional<Attempt> attemptFor(Cause cause) {
@@ -60,7 +68,8 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt) {
         LastSnapshot known = seen.continuity().lastSnapshot();
         return seen.continuity()
                 .notice()
-                .filter(notice -> known.possible && notice.isCertain() && canBeSaved(seen))
+                .filter(notice ->
+                        known.possible && notice.isCertain() && (canBeSaved(seen) || known.isReadFromDisk(seen)))
                 .flatMap(notice -> cause(notice, seen))
                 .filter(cause -> known.attemptFor(cause).stream().allMatch(last -> isRepeated(last, seen)));
     }
@@ -70,6 +79,28 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt) {
         return seen.ownEtcd() instanceof Serving own
                 && !own.learner()
                 && seen.tag().filter(tag -> tag.replaces(own.cluster())).isEmpty();
+    }
+
+    /** Whether etcd on this node must take no more writes, because the whole cluster ends, and its data with it. */
+    public static boolean endsEtcd(Observation seen) {
+        return seen.group().desiredCapacity() == 0
+                && seen.continuity()
+                        .notice()
+                        .filter(it -> it.kind() == Notice.Kind.TERMINATING)
+                        .isPresent()
+                && !seen.hooks().isTerminateHookAhead()
+                && seen.dataDirectory().copiedFrom(seen.self().id()).isEmpty()
+                && seen.dataDirectory()
+                        .cluster()
+                        .filter(own -> seen.tag().stream().noneMatch(tag -> tag.replaces(own)))
+                        .isPresent();
+    }
+
+    /** Beside a quorum, its voters save the data of an etcd that has failed. */
+    private boolean isReadFromDisk(Observation seen) {
+        return endsEtcd(seen)
+                && (stopsEtcd
+                        || (SeenCluster.withQuorum(seen).isEmpty() && !(seen.ownEtcd() instanceof PeerState.Forming)));
     }
 
     private static Optional<Cause> cause(Notice notice, Observation seen) {

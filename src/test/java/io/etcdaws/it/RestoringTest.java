@@ -1,6 +1,11 @@
 package io.etcdaws.it;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Base class for tests that restore a group which has a snapshot. */
@@ -27,4 +32,11 @@ public abstract class RestoringTest extends WholeProgramTest {
     public LiveGroup withoutRecording(LabGroup group) {
         return withASnapshot(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off"));
     }
+
+/** The arguments of the command with which a refusal ends, and some more. */
+public static String[] adviceIn(Processes.Result refusal, String... more) {
+Matcher advice = Pattern.compile(".*run(?: on \\S+)?: etcd-aws (.+) \\(exit code").matcher(refusal.stderr());
+assertTrue(advice.find(), refusal::toString);
+return Stream.concat(Stream.of(advice.group(1).split(" ", -1)), Stream.of(more)).toArray(String[]::new);
+}
 }

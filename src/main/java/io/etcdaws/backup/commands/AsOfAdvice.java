@@ -1,6 +1,9 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.AdvisedRefusal;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
@@ -30,23 +33,19 @@ record AsOfAdvice(Session session) {
         T run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse;
     }
 
-    /** Also speaks after a success, because a backup that has lost its newest files looks whole. */
-    <T> T around(Reading<T> reading) throws CommandFailed, IOException, CredentialsException, Misuse {
-        Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
-        if (time.isPresent()) {
-            explain(time.get());
-            return reading.run(session);
-        }
-        try {
-            T result = reading.run(session);
-            hint().ifPresent(session.terminal().errors()::println);
-            return result;
-        } catch (CommandFailed e) {
-            throw withHint(e.exitCode(), String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            throw withHint(ExitCode.of(e), FileErrors.describe(e));
-        }
-    }
+<T> T around(Reading<T> reading) throws CommandFailed, IOException, CredentialsException, Misuse { return around(reading, Optional.empty()); }
+
+/** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
+<T> T around(Reading<T> reading, Optional<Restore.Request> request) throws CommandFailed, IOException, CredentialsException, Misuse {
+Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
+if (time.isPresent()) { explain(time.get()); return reading.run(session); }
+try {
+T result = reading.run(session);
+findLoss().map(loss -> hint(loss, request)).ifPresent(session.terminal().errors()::println);
+return result;
+} catch (CommandFailed e) { throw withHint(e, request);
+} catch (IOException e) { throw withHint(new CommandFailed(ExitCode.of(e), FileErrors.describe(e)), request); }
+}
 
     private void explain(TypedTime time) throws Misuse {
         if (time.instant().isAfter(Instant.now())) {
@@ -55,16 +54,21 @@ record AsOfAdvice(Session session) {
         PrintStream errors = session.terminal().errors();
         time.explanation().ifPresent(it -> errors.println("--as-of " + it));
         errors.println("Reading the backup as it was. Also add --as-of " + time.instant()
-                + " to any command that is suggested below");
+                + " to any command that is suggested below without it");
     }
 
-    private CommandFailed withHint(ExitCode code, String why) {
-        return new CommandFailed(
-                code,
-                why + (code == ExitCode.AWS ? "" : hint().map(it -> ". " + it).orElse("")));
-    }
+private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
+Optional<BackupLoss> loss = failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
+return loss.map(it -> request.isPresent() ? AdvisedRefusal.with(it, failure, request.get()) : new CommandFailed(failure.exitCode(), failure.getMessage() + ". " + hint(it, request))).orElse(failure);
+}
 
-    private Optional<String> hint() {
+private String hint(BackupLoss loss, Optional<Restore.Request> request) {
+Invocation invocation = session.invocation();
+return request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty())) ? loss.toString()
+: loss + ". " + BackupLoss.TO_READ + ", run: " + invocation.repeatedWith(invocation.arguments()) + " --as-of " + loss.since();
+}
+
+    private Optional<BackupLoss> findLoss() {
         Invocation invocation = session.invocation();
         BackupAccess access = BackupAccess.of(session);
         // The argument of history and undo is a key.
@@ -77,10 +81,7 @@ record AsOfAdvice(Session session) {
         Optional<Snapshots> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
         try {
             return new LossSearch(access::store, url, own)
-                    .find()
-                    .map(loss -> "Files of " + loss.group() + " were deleted or overwritten from " + loss.since()
-                            + " on. To read the backup as it was before, run: "
-                            + invocation.repeatedWith(invocation.arguments()) + " --as-of " + loss.since());
+                    .find();
         } catch (IOException e) {
             log.debug("cannot list the versions of the backup", e); // Older roles may not. doctor says so.
             return Optional.empty();

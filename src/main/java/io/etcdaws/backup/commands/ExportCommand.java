@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,13 +63,17 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new AsOfAdvice(session).around(ExportCommand::prepare);
-    }
-
-    private static Plan prepare(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+        
         Path file = target(session.invocation().arguments());
         // Nobody is asked, so only the option accepts a loss.
         Restore.Request request = SourceOptions.request(session, false, true);
+try { return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request)); }
+catch (CommandFailed e) {
+String advice = String.valueOf(SourceOptions.withConfiguration(e, session.invocation()).getMessage());
+throw new CommandFailed(e.exitCode(), withoutRestores(advice, file)); }
+}
+
+private static Plan prepare(Session session, Restore.Request request, Path file) throws CommandFailed, IOException, CredentialsException {
 
         ScratchDirectory scratch = ScratchDirectory.in(file.resolveSibling(""));
         session.atEnd(scratch);
@@ -78,11 +83,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
                 Restore.Target.toRead(session.settings()),
                 request,
                 scratch.path());
-        try {
-            return new Plan(export.make(), file);
-        } catch (CommandFailed e) {
-            throw new CommandFailed(e.exitCode(), withoutRestores(String.valueOf(e.getMessage()), file));
-        }
+        return new Plan(export.make(), file);
     }
 
     /** Somebody who wants a file must not be told to replace a cluster. */

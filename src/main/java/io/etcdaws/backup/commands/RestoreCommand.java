@@ -19,6 +19,7 @@ import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
@@ -66,12 +67,13 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new AsOfAdvice(session).around(RestoreCommand::prepare);
-    }
-
-    private static Plan prepare(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
-        Restore.Request request = SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
+Restore.Request request = SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
+try { return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request)); }
+catch (CommandFailed e) { throw SourceOptions.withConfiguration(e, invocation); }
+}
+
+private static Plan prepare(Session session, Restore.Request request) throws CommandFailed, IOException, CredentialsException {
         Restore.Target target = Restore.Target.toReplace(session.settings());
         Restore restore = new Restore(RestorePorts.of(session), EtcdTool.find(), target, request);
         session.atEnd(restore);
@@ -93,7 +95,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
         try {
             ClusterId restored = plan.restore().apply(plan.steps());
             return Report.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
-        } finally {
+        } catch (CommandFailed e) { throw SourceOptions.withConfiguration(e, session.invocation()); } finally {
             lastWords.withdraw();
         }
     }

@@ -1,12 +1,16 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.AdvisedRefusal;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.model.Shell;
+import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Options;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.TypedRevision;
@@ -60,7 +64,21 @@ final class SourceOptions {
                 replace,
                 invocation.has(ACCEPT_LOSS),
                 confirmed,
-                session.settings().reconcile().timeout());
+                session.settings().reconcile().timeout(),
+                typed(AT, invocation) + typed(BackupAccess.AS_OF, invocation));
+    }
+
+    /** Completes the advised command with the configuration of this one. */
+static CommandFailed withConfiguration(CommandFailed failure, Invocation invocation) {
+String option = invocation.value(Options.CONFIG).filter(file -> failure instanceof AdvisedRefusal).map(file -> " " + Options.CONFIG.name() + " " + Shell.quote(file.toString())).orElse("");
+return new CommandFailed(failure.exitCode(), failure.getMessage() + option);
+}
+
+private static String typed(Option<TypedTime> option, Invocation invocation) {
+        return invocation
+                .value(option)
+                .map(it -> " " + option.name() + " " + it.text())
+                .orElse("");
     }
 
     private static Moment moment(Invocation invocation) throws Misuse {

@@ -3,8 +3,12 @@ package io.etcdaws.backup.ports;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.CommandFailed;
+import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,5 +34,10 @@ record LiveGroup(ClusterAccess cluster) implements RestorePorts.Aws {
     @Override
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
         cluster.callAws(actions -> actions.record(seen.self(), seen.group().name(), tag.toString()));
+    }
+
+    @Override
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailed {
+        return cluster.lookUp(seen.self(), ids);
     }
 }

@@ -2,11 +2,13 @@ package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -38,6 +40,19 @@ record LocalMachine(StartLock lock, HttpEtcdClient client) implements RestorePor
             return Replay.withInstalledEtcd(tool, client);
         } catch (Drill.Skipped e) {
             throw new IOException("cannot replay the recorded changes, because " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Optional<Boot> boot() {
+        try {
+            long uptime =
+                    Long.parseLong(Files.readString(Path.of("/proc/uptime")).split("\\.", 2)[0]);
+            String id = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
+                    .get(0);
+            return Optional.of(new Boot(id, now().minusSeconds(uptime)));
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 }

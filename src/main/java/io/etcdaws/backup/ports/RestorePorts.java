@@ -2,6 +2,7 @@ package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.snapshot.Confirmer;
+import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -10,6 +11,8 @@ import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
@@ -38,6 +41,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     public interface Aws {
         /** Observes the group, its peers and this node as they are now. */
         Observation observe() throws CommandFailed;
+
+        /** What EC2 says about instances outside the group. */
+        Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation observation) throws CommandFailed;
 
         void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
     }
@@ -99,6 +105,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         default Instant now() {
             return Instant.now();
         }
+
+        /** The present boot; empty if the system does not report it. */
+        Optional<Boot> boot();
 
         /** Measures waits, because the wall clock may step. */
         default Supplier<Duration> stopwatch() {

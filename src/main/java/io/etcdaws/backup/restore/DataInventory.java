@@ -141,21 +141,13 @@ final class DataInventory {
         return backup.isPresent() && storeFailure.isEmpty();
     }
 
-    /** Returns a snapshot with the changes that continue it up to a moment, as far as they can be read. */
-    Candidate continued(Candidate snapshot, Moment until) {
-        try {
-            return recorded(until)
-                    .addTo(snapshot)
-                    .map(Source::candidate)
-                    .filter(it -> it.version().revision() > snapshot.version().revision())
-                    .orElse(snapshot);
-        } catch (IOException e) {
-            return snapshot; // It is only for a hint.
-        }
-    }
-
     private ReplaySources recorded(Moment until) {
         return new ReplaySources(ports.operator(), workspace, backup.orElseThrow(), until);
+    }
+
+    /** The backup up to a moment; empty if there is none, or if it cannot be listed. */
+    Optional<ReplaySources> backupUpTo(Moment until) {
+        return hasBackup() ? Optional.of(recorded(until)) : Optional.empty();
     }
 
     KnownData known() {
@@ -175,10 +167,12 @@ final class DataInventory {
     /** Finds data by a snapshot's id, an instance's id, or the path of a database. */
     Optional<Source> find(String name) {
         String path = Path.of(name).toAbsolutePath().normalize().toString();
-        boolean isPresent = path.equals(data.presentDatabase().toString());
+        // This node's data keeps both of its names when its etcd starts or stops.
+        List<String> own =
+                List.of(data.presentDatabase().toString(), seen.self().id().value());
+        List<String> names = own.contains(name) || own.contains(path) ? own : List.of(name, path);
         return sources.stream()
-                .filter(it ->
-                        List.of(name, path).contains(it.candidate().name()) || (isPresent && isOwn(it.candidate())))
+                .filter(it -> names.contains(it.candidate().name()))
                 .findFirst();
     }
 

@@ -11,7 +11,6 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.files.AtomicFile;
-import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,29 +42,34 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
         try (Workspace workspace = new Workspace(scratch.resolve("work"))) {
             RestoredData own = new RestoredData(node.dataDirectory(), node.present());
             RestorePlanner planner = new RestorePlanner(ports, tool, own, workspace, node.policy(), request);
-            ReplayPlan replay = new ReplayPlan(request.criteria(request.until(), false), request);
+
             List<String> lines = new ArrayList<>();
             Optional<Observation> seen =
                     needsGroup(own) ? Optional.of(ports.aws().observe()) : Optional.empty();
-            Source source = find(planner, seen, replay, lines);
+            FoundSource found = find(planner, seen, lines);
+            Source source = found.source();
             if (source.candidate().kind() == Candidate.Kind.SUSPECT) {
                 lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
             }
             try {
-                Preparation preparation = new Preparation(ports, tool, workspace, node.policy(), replay);
+                Preparation preparation = new Preparation(ports, tool, workspace, node.policy(), replayOf(found));
                 Preparation.Database database = preparation.database(source, lines);
                 if (source.changes().isPresent()) {
                     preparation.fitQuota(database, source, lines);
                 }
-                planner.requireLatest(database.data(), seen);
+                planner.requireLatest(found, seen);
                 return finish(database, lines);
             } catch (IOException e) {
-                throw new CommandFailed(source.exitCodeOf(e), FileErrors.describe(e));
+                throw found.adviser().failure(source, e);
             }
         }
     }
 
-    private Source find(RestorePlanner planner, Optional<Observation> seen, ReplayPlan replay, List<String> lines)
+    private ReplayPlan replayOf(FoundSource found) {
+        return new ReplayPlan(request.criteria(request.until(), false), found.adviser());
+    }
+
+    private FoundSource find(RestorePlanner planner, Optional<Observation> seen, List<String> lines)
             throws CommandFailed, IOException {
         if (seen.isPresent()) {
             RestorePlanner.Chosen chosen = planner.choose(seen.get());
@@ -74,13 +78,13 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
                     .known()
                     .whyIncomplete()
                     .ifPresent(why -> lines.add("Other data may exist, because etcd-aws " + why));
-            return chosen.source();
+            return new FoundSource(chosen.source(), chosen.adviser());
         }
-        Source source = planner.given();
-        if (source.changes().isPresent()) {
-            lines.addAll(replay.check(source.changes().get()));
+        FoundSource found = planner.given(); lines.addAll(found.warnings());
+        if (found.source().changes().isPresent()) {
+            lines.addAll(replayOf(found).check(found.source().changes().get()));
         }
-        return source;
+        return found;
     }
 
     /** A database that etcd uses must be streamed, because a copy could be torn. */

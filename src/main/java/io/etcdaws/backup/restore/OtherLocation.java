@@ -2,6 +2,7 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.KnownData;
 import io.etcdaws.backup.rules.restore.Moment;
@@ -20,10 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Finds the data that a URL names: a file, a snapshot's id below its group, a group, or a location that holds one group. */
-record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Moment until) {
+record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Restore.Request request) {
     private static final String DATA = ".db.gz";
 
-    Source find() throws IOException, CommandFailed {
+    FoundSource find() throws IOException, CommandFailed {
         BackupUrl backup = new BackupUrl(url, ports.stores()::store);
         Optional<SnapshotStore> parent = backup.parent();
         if (parent.isPresent()) {
@@ -32,7 +33,7 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Moment un
                     .substring(1);
             for (String name : List.of(last, last + DATA)) {
                 if (parent.get().has(name)) {
-                    return file(parent.get(), name);
+                    return FoundSource.alone(file(parent.get(), name), request);
                 }
             }
         }
@@ -40,7 +41,7 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Moment un
     }
 
     private Source file(SnapshotStore store, String name) throws CommandFailed {
-        if (!until.isLatest()) {
+        if (!request.until().isLatest()) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
                     "--at and --revision cannot be used, because " + url
@@ -49,51 +50,49 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Moment un
         return Source.file(url.toString(), ports.machine().now(), () -> store.open(name));
     }
 
-    private Source in(StoredGroup group) throws IOException, CommandFailed {
-        Optional<Source> latest = latest(group.store(), group.name());
-        return latest.orElseThrow(() -> new CommandFailed(
-                ExitCode.CONFIGURATION,
-                "there is no snapshot at " + url
-                        + (until.isLatest()
-                                ? ""
-                                : " from before "
-                                        + until.time().map(Instant::toString).orElse("that revision"))
-                        + ". See: etcd-aws snapshot list --from " + Shell.quote(group.toString())));
-    }
-
-    private Optional<Source> latest(SnapshotStore store, String group) throws IOException, CommandFailed {
-        Backup backup = new Backup(Snapshots.of(store, group));
+    private FoundSource in(StoredGroup group) throws IOException, CommandFailed {
+        Backup backup = new Backup(Snapshots.of(group.store(), group.name()));
+        ReplaySources all = new ReplaySources(ports.operator(), workspace, backup, request.until());
+        if (request.trustsAnySnapshot()) {
+            all.recoverNewest();
+        }
         backup.absentChanges().ifPresent(ports.operator()::warn);
         List<Source> stored = Source.allIn(backup);
         KnownData known = new KnownData(
                 stored.stream().map(Source::candidate).toList(), backup.unreadable(), backup.unlisted(), List.of());
         Moment moment = stored.isEmpty()
-                ? until
-                : backup.resolve(until, ports.machine().now(), Optional.empty(), ports.operator()::say);
-        Optional<Source> latest = DataChoice.latestOfAnotherGroup(known.candidates(), moment)
+                ? request.until()
+                : backup.resolve(request.until(), ports.machine().now(), Optional.empty(), ports.operator()::say);
+        Adviser adviser = new Adviser(request, Optional.of(all.upTo(moment)), Optional.empty());
+        Source snapshot = DataChoice.latestOfAnotherGroup(known.candidates(), moment)
                 .flatMap(chosen -> stored.stream()
                         .filter(it -> it.candidate().equals(chosen))
-                        .findFirst());
-        if (latest.isEmpty() && known.whyIncomplete().isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    "found no snapshot to restore at " + url + ", because etcd-aws "
-                            + known.whyIncomplete().get());
-        }
-        Optional<String> doubt =
-                latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until.time(), Optional.empty())
-                        .or(() -> DataChoice.suspectOfAnotherGroup(known.candidates(), it.candidate(), moment)));
+                        .findFirst())
+                .orElseThrow(() -> noSnapshot(group, known, adviser));
+        Source source = all.upTo(moment).addTo(snapshot.candidate()).orElse(snapshot);
+        Candidate data = source.reached();
+        Optional<String> doubt = known.whyHiddenMayBeLater(data, request.until().time(), Optional.empty())
+                .filter(why -> !request.trustsAnySnapshot())
+                .or(() -> DataChoice.suspectOfAnotherGroup(known.candidates(), data, moment));
         if (doubt.isPresent()) {
-            String older = Shell.quote(backup + latest.orElseThrow().candidate().name());
-            throw new CommandFailed(
-                    ExitCode.REFUSED, doubt.get() + ". To restore older data, run: etcd-aws snapshot restore " + older);
+            throw adviser.refusal(ExitCode.REFUSED, doubt.get(), Optional.of(data));
         }
-        if (latest.isEmpty()) {
-            return latest;
-        }
-        Source source = new ReplaySources(ports.operator(), workspace, backup, moment)
-                .addTo(latest.get().candidate())
-                .orElse(latest.get());
-        return Optional.of(source.as(source.candidate().ofGroup(group)));
+        return new FoundSource(source.as(source.candidate().ofGroup(group.name())), adviser);
+    }
+
+    private CommandFailed noSnapshot(StoredGroup group, KnownData known, Adviser adviser) {
+        Moment until = request.until();
+        String before = until.isLatest()
+                ? ""
+                : " from before " + until.time().map(Instant::toString).orElse("that revision");
+        return known.whyIncomplete()
+                .map(why -> adviser.refusal(
+                        ExitCode.REFUSED,
+                        "found no snapshot to restore at " + url + ", because etcd-aws " + why,
+                        Optional.empty()))
+                .orElseGet(() -> new CommandFailed(
+                        ExitCode.CONFIGURATION,
+                        "there is no snapshot at " + url + before + ". See: etcd-aws snapshot list --from "
+                                + Shell.quote(group.toString())));
     }
 }

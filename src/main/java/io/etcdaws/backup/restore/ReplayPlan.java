@@ -16,18 +16,23 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the plan of a restore says about recorded changes, and when it refuses them. */
-public record ReplayPlan(DataChoice.Criteria criteria, Restore.Request request) {
+public record ReplayPlan(DataChoice.Criteria criteria, Adviser adviser) {
+
+    Restore.Request request() {
+        return adviser.request();
+    }
+
     /** Checks how far the fetched changes lead. Returns the lines for the plan. */
     List<String> check(ReplaySources.After after) throws CommandFailed, IOException {
         FetchedChanges changes = after.fetched();
         Moment wanted = after.from().until();
         if (wanted.isBeyond(changes.revision())) {
             String why = changes.stop().map(FetchedChanges.Stop::why).orElse("no later change is recorded");
-            throw new CommandFailed(
+            throw adviser.refusal(
                     ExitCode.REFUSED,
                     "revision " + wanted.revision().orElseThrow() + " cannot be restored, because " + why
-                            + ". Nothing was changed. For the last one before it, use --revision "
-                            + changes.revision());
+                            + ". For the last one before it, use --revision " + changes.revision(),
+                    Optional.of(after.reached()));
         }
         if (changes.stop().isEmpty()) {
             return List.of();
@@ -42,11 +47,13 @@ public record ReplayPlan(DataChoice.Criteria criteria, Restore.Request request) 
                         .isPresent();
         String early = "changes end at revision " + changes.revision() + ", because " + stop.why()
                 + (lacksSnapshot ? ". Later changes are recorded, but the snapshot that they need is missing" : "");
-        if ((stop.recorded() || lacksSnapshot) && !criteria.mayReplayInDoubt(request.confirmed())) {
-            throw new CommandFailed(
+        if ((stop.recorded() || lacksSnapshot)
+                && !criteria.mayReplayInDoubt(request().confirmed())) {
+            throw adviser.refusal(
                     ExitCode.REFUSED,
-                    "the recorded " + early + ". Nothing was changed. Correct that, or add " + DataChoice.ACCEPT_LOSS
-                            + " to lose all later changes");
+                    "the recorded " + early + ". Correct that, or add " + DataChoice.ACCEPT_LOSS
+                            + " to lose all later changes",
+                    Optional.of(after.reached()));
         }
         return List.of("The recorded " + early + ". No later change is replayed");
     }
@@ -74,13 +81,13 @@ public record ReplayPlan(DataChoice.Criteria criteria, Restore.Request request) 
     List<String> checkSuspect(ReplaySources.After after) throws IOException, CommandFailed {
         List<String> lines = new ArrayList<>();
         for (ChangeFile mark : after.suspect()) {
-            String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision "
-                    + Math.max(after.fetched().after(), mark.first() - 1);
-            if (!criteria.mayReplayInDoubt(request.confirmed())) {
-                throw new CommandFailed(
+            long before = Math.max(after.fetched().after(), mark.first() - 1);
+            String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision " + before;
+            if (!criteria.mayReplayInDoubt(request().confirmed())) {
+                throw adviser.refusal(
                         ExitCode.REFUSED,
-                        said + ". To replay them nevertheless, add " + DataChoice.ACCEPT_LOSS
-                                + ". Nothing was changed");
+                        said + ". To replay them nevertheless, add " + DataChoice.ACCEPT_LOSS,
+                        Optional.of(after.upTo(before)));
             }
             lines.add("Note that " + said);
         }

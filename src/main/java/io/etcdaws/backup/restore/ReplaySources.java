@@ -18,6 +18,17 @@ import java.util.Optional;
 record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup backup, Moment until) {
     /** The changes after a snapshot, and where they are from. */
     record After(Candidate snapshot, FetchedChanges fetched, ReplaySources from) {
+        Candidate reached() {
+            return upTo(fetched.revision());
+        }
+
+        /** The snapshot with these changes up to a revision. */
+        Candidate upTo(long revision) {
+            return revision > fetched.after()
+                    ? snapshot.withChanges(revision, fetched.at().filter(at -> revision == fetched.revision()))
+                    : snapshot;
+        }
+
         List<ChangeFile> suspect() throws IOException {
             return from.backup().changesOf(fetched.cluster()).suspectBetween(fetched.after(), fetched.revision());
         }
@@ -30,7 +41,21 @@ record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup
         }
     }
 
-    private ReplayBases bases() throws IOException {
+    ReplaySources upTo(Moment other) {
+        return new ReplaySources(operator, workspace, backup, other);
+    }
+
+    /** See {@link Backup#recoverNewest}; empty if there is no such snapshot, or if it cannot be read either. */
+    Optional<Candidate> recoverNewest() {
+        try {
+            return backup.recoverNewest(workspace.file("undescribed"), workspace.room())
+                    .map(it -> Source.stored(it, backup.files()).candidate());
+        } catch (IOException e) {
+            return Optional.empty(); // It still counts as unreadable.
+        }
+    }
+
+    ReplayBases bases() throws IOException {
         return new ReplayBases(
                 Source.allIn(backup).stream().map(Source::candidate).toList());
     }
@@ -44,7 +69,7 @@ record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup
                         cluster, snapshot.version().revision(), until, bases().horizon(snapshot, until), directory));
         if (!fetched.wereRecorded()
                 && fetched.stop().isEmpty()
-                && until.revision().isEmpty()) {
+                && (until.revision().isEmpty() || !until.exact())) {
             return Optional.empty();
         }
         Source base = Source.allIn(backup).stream()

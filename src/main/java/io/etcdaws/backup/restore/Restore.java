@@ -2,7 +2,6 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Advice;
-import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.membership.rules.Restoring;
@@ -13,6 +12,8 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
@@ -44,7 +45,7 @@ import java.util.function.Supplier;
  *   <li>write the group's present tag again, which shows that this node may write it;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
  *   <li>stop etcd here and set its data aside;
- *   <li>wait until no other node can start the old cluster any more, see {@link Restoring};
+ *   <li>wait until no other node can start the old cluster any more, see {@link Restoring}. Cancel if one has newer data;
  *   <li>put the new data in place. etcd's unit then starts by itself;
  *   <li>wait until the cluster serves, and complete the tag.
  * </ol>
@@ -72,6 +73,7 @@ public final class Restore implements Closeable {
      * @param acceptsLoss whether {@code latest} may be older than data that this node cannot get
      * @param confirmed whether the operator has agreed before seeing the plan
      * @param timeout how long the restore waits for the other nodes, and for etcd
+     * @param typedTimes the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
      */
     public record Request(
             String source,
@@ -81,8 +83,43 @@ public final class Restore implements Closeable {
             boolean replace,
             boolean acceptsLoss,
             boolean confirmed,
-            Duration timeout) {
-        public static final String LATEST = "latest";
+            Duration timeout,
+            String typedTimes) {
+
+        public static final String LATEST = Advice.LATEST;
+
+        /** With exact times, if any. */
+        public Request(
+                String source,
+                Optional<URI> location,
+                Moment until,
+                Optional<Instant> asOf,
+                boolean replace,
+                boolean acceptsLoss,
+                boolean confirmed,
+                Duration timeout) {
+            this(source, location, until, asOf, replace, acceptsLoss, confirmed, timeout, "");
+        }
+
+        /** Whether it asks for the end of a backup, and not for a snapshot or a moment. */
+public boolean wantsLatest() { return (isLatest() || location.isPresent()) && until.isLatest(); }
+
+/** The same command with exact times. */
+        public Advice exactly() {
+            return new Advice(source, until, asOf, replace, acceptsLoss, Optional.empty());
+        }
+
+        /** Whether a snapshot without a description may lead to the data, and one that cannot be read is no obstacle. */
+        boolean trustsAnySnapshot() {
+            return acceptsLoss && until.revision().isPresent();
+        }
+
+        /** What two runs of one command line have in common. */
+        String typed() {
+            return typedTimes.isEmpty()
+                    ? data()
+                    : source + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
+        }
 
         public boolean isLatest() {
             return source.equals(LATEST);
@@ -143,13 +180,16 @@ public final class Restore implements Closeable {
     private final RestorePlanner planner;
     private final Workspace workspace;
     private final RestoredData data;
+    private final EtcdTool tool;
     private final Request request;
+    private Optional<RevisionLimit> limit = Optional.empty();
 
     public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) {
         this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
         this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request);
+        this.tool = tool;
         this.request = request;
     }
 
@@ -158,14 +198,31 @@ public final class Restore implements Closeable {
         data.requireOwner();
         Observation seen = observe();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
-        Optional<Instant> placedAt = data.placedAt();
+        Optional<Instant> placedAt = data.sincePlaced(ports.machine()).map(seen.now()::minus);
+        boolean goesBack = data.restoresThePast();
         Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, placedAt, seen));
-        Optional<ClusterId> underWay = placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, seen)));
+        Optional<ClusterId> underWay =
+                placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, goesBack, seen)));
         if (underWay.isPresent() && isSameRequest()) {
             return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
         }
         refuse(Restoring.mayBegin(seen, request.replace()));
+        requireSameTimes();
         return planner.plan(seen);
+    }
+
+    /** A relative time has moved since a run that cannot be finished. Only the operator knows which of the two is meant. */
+    private void requireSameTimes() throws CommandFailed, IOException {
+        Optional<String> begun = data.begun().filter(it -> !it.equals(request.data()));
+        if (begun.isPresent() && data.wasTypedAs(request.typed())) {
+            Advice earlier = request.exactly().withTimesOf(begun.get());
+            throw new AdvisedRefusal(
+                    ExitCode.REFUSED,
+                    "the same command was interrupted on this node. It meant " + begun.get() + " then, and means "
+                            + request.data()
+                            + " now. Nothing was changed. Give the exact time", "To restore what it meant then",
+                    earlier);
+        }
     }
 
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
@@ -191,6 +248,11 @@ public final class Restore implements Closeable {
             finish(plan.cluster());
         } else {
             takeLock();
+            Observation seen = observe();
+            if (seen.dataDirectory().holdsData()) {
+                saveReplaced(requireMayBegin());
+            }
+            limit = seen.tag().flatMap(ClusterTag::limit);
             place(plan.cluster(), plan.self());
         }
         return plan.cluster();
@@ -210,11 +272,11 @@ public final class Restore implements Closeable {
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
     private boolean isSameRequest() throws CommandFailed, IOException {
         Optional<String> begun = data.begun();
-        if (begun.isEmpty()
-                || (begun.get().equals(request.data()) && !data.isNewerThanRestore(Path.of(request.source())))) {
+        boolean same = begun.equals(Optional.of(request.data())) || data.wasTypedAs(request.typed());
+        if (begun.isEmpty() || (same && !data.isNewerThanRestore(Path.of(request.source())))) {
             return true;
         }
-        if (!request.replace() && begun.get().equals(request.data())) {
+        if (!request.replace() && same) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     request.source()
@@ -241,10 +303,17 @@ public final class Restore implements Closeable {
     private Observation requireMayBegin() throws CommandFailed {
         Observation seen = observe();
         refuse(Restoring.mayBegin(seen, request.replace()));
+        requireUnchanged(request.criteria(request.until(), false).whyNodesMayServe(seen));
         return seen;
     }
 
-    private static void refuse(Optional<Refuse> refusal) throws CommandFailed {
+    private static void requireUnchanged(Optional<String> news) throws CommandFailed {
+        if (news.isPresent()) {
+            throw new CommandFailed(ExitCode.REFUSED, news.get() + ". Nothing was changed. Run this command again");
+        }
+    }
+
+    static void refuse(Optional<Refuse> refusal) throws CommandFailed {
         if (refusal.isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
@@ -262,7 +331,7 @@ public final class Restore implements Closeable {
             ports.aws().writeTag(present.get(), seen);
         }
         saveReplaced(seen);
-        ClusterId restored = claimWith(plan);
+        ClusterId restored = claimWith(plan, seen);
         place(restored, seen.self());
         return restored;
     }
@@ -280,25 +349,19 @@ public final class Restore implements Closeable {
     }
 
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
-    private ClusterId claimWith(RestorePlan.Begin plan) throws CommandFailed, IOException {
+    private ClusterId claimWith(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
+        requireUnchanged(new OutsideSearch(ports, data, plan.choice()).check(plan.data(), before));
         Observation seen = requireMayBegin();
-        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> DataInventory.running(ports, seen));
-        if (newer.isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    newer.get()
-                            + " has later changes than the plan showed. Nothing was changed. Run this command again");
-        }
-        try {
-            ClusterId restored = data.begin(
-                    plan.directory(), request.data(), plan.choice().criteria().goesBack());
-            ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
-            claim(restored, seen);
-            return restored;
-        } catch (CommandFailed | IOException | RuntimeException e) {
-            data.cleanUp();
-            throw e;
-        }
+        requireUnchanged(plan.choice()
+                .overtaking(plan.data(), () -> DataInventory.running(ports, seen))
+                .map(newer -> newer + " has later changes than the plan showed"));
+        // The data and its notes stay if the tag fails, because AWS may have applied it.
+        ClusterId restored =
+                data.begin(plan.directory(), request, plan.choice().criteria().goesBack());
+        ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
+        limit = plan.choice().limit(plan.data());
+        claim(restored, seen);
+        return restored;
     }
 
     /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
@@ -315,14 +378,26 @@ public final class Restore implements Closeable {
     }
 
     private void claim(ClusterId restored, Observation seen) throws CommandFailed {
-        ports.aws().writeTag(Restoring.tag(restored, seen, request.replace()), seen);
+        try {
+            ports.aws()
+                    .writeTag(Restoring.tag(restored, seen, request.replace()).withLimit(limit), seen);
+        } catch (CommandFailed e) {
+            throw new AdvisedRefusal(
+                    e.exitCode(),
+                    e.getMessage()
+                            + ". If AWS has applied the tag nevertheless, the group waits for this restore", "To finish it",
+                    request.exactly());
+        }
     }
 
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
         data.setOldAside(ports.machine().now())
                 .ifPresent(path -> ports.operator().say("The data that was on this node is kept in " + path));
+        if (limit.isPresent() && data.keptExceeds(limit.get(), tool)) {
+            cancelOrGiveUp(self.id(), restored, self);
+        }
         awaitOthers(restored, self);
-        data.putInPlace(self.id());
+        data.putInPlace(self.id(), ports.machine().boot());
         ports.operator().say("The restored data is in place; etcd starts with it now");
         // From here on etcd's unit may start it.
         ports.machine().unlock();
@@ -362,6 +437,10 @@ public final class Restore implements Closeable {
                     cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
                     yield told;
                 }
+                case NEWER_DATA -> {
+                    cancelOrGiveUp(new InstanceId(instances), restored, self);
+                    yield told;
+                }
                 case UNTAGGED -> {
                     if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
                         cancelOrClaimAgain(restored, self); // Another node has cancelled it.
@@ -396,6 +475,35 @@ public final class Restore implements Closeable {
                 ExitCode.REFUSED,
                 "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
                         + " later writes, add --replace");
+    }
+
+    /** An instance has newer data than the plan showed. Only a repeated command can have accepted that loss. */
+    private void cancelOrGiveUp(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (request.acceptsLoss()) {
+            limit = Optional.empty();
+            claim(restored, requireMayBegin());
+            return;
+        }
+        // A node that confirms at this moment writes the restore into the tag again.
+        Supplier<Duration> sinceTag = ports.machine().stopwatch();
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        do {
+            Observation seen = observe();
+            Optional<ClusterTag> before = Restoring.withdrawn(restored, seen);
+            if (before.isPresent()) {
+                ports.aws().writeTag(before.get(), seen);
+                sinceTag = ports.machine().stopwatch();
+            }
+            ports.machine().sleep(PAUSE);
+        } while (sinceTag.get().compareTo(TIME_TO_SEE_TAG) < 0 && waited.get().compareTo(request.timeout()) < 0);
+        data.putBack(self.id());
+        data.cleanUp();
+        throw new AdvisedRefusal(
+                ExitCode.REFUSED,
+                "this restore was cancelled, because " + newer
+                        + " has newer data than the plan showed. To lose that data, add " + DataChoice.ACCEPT_LOSS
+                        , "To restore it, unless its cluster serves again",
+                Advice.latestOn(newer));
     }
 
     private void finish(ClusterId restored) throws CommandFailed, IOException {

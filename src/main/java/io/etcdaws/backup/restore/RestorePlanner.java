@@ -3,35 +3,29 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.SnapshotLoss;
 import io.etcdaws.backup.rules.restore.UsersChoice;
 import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -48,48 +42,93 @@ record RestorePlanner(
      *
      * @param warnings why the recorded changes end early, and which users are lost, for the operator
      */
-    record Chosen(Source source, DataChoice choice, DataInventory inventory, List<String> warnings) {}
+    record Chosen(Source source, DataChoice choice, DataInventory inventory, Adviser adviser, List<String> warnings) {}
 
     Chosen choose(Observation seen) throws CommandFailed, IOException {
         Optional<Backup> backup = ports.stores().snapshots(seen).map(Backup::new);
         Moment until = moment(backup, seen);
+        if (request.isLatest() && request.trustsAnySnapshot()) {
+            backup.ifPresent(it -> new ReplaySources(ports.operator(), workspace, it, until).recoverNewest());
+        }
         DataInventory inventory = new DataInventory(ports, tool, data, workspace, backup, seen);
         boolean goesBack = DataChoice.goesBack(request.replace(), data.wentBack(request.data()), seen);
         DataChoice.Criteria criteria = request.criteria(until, goesBack);
         if (request.isLatest()) {
             inventory.addFirstChanges(until);
+inventory.backupUpTo(until).filter(any -> !seen.clusters().serves()).flatMap(it -> it.backup().absentChanges()).ifPresent(ports.operator()::warn);
         }
         Optional<Source> replayed = inventory.addChanges(new DataChoice(criteria, inventory.known(), seen));
         DataChoice choice = new DataChoice(criteria, inventory.known(), seen);
+        Adviser ofGroup = new Adviser(request, inventory.backupUpTo(until), Optional.of(choice));
         Optional<UsersChoice> latest = request.isLatest()
-                ? Optional.of(UsersChoice.of(latest(choice, inventory), choice, inventory::usersVersion))
+                ? Optional.of(UsersChoice.of(latest(choice, inventory, ofGroup), choice, inventory::usersVersion))
                 : Optional.empty();
-        Source source =
-                latest.isPresent() ? inventory.find(latest.get().data().name()).orElseThrow() : named(inventory, seen);
-        ReplayPlan replay = new ReplayPlan(criteria, request);
+        FoundSource found = request.location().isPresent()
+                ? given()
+                : new FoundSource(
+                        latest.isPresent()
+                                ? inventory.find(latest.get().data().name()).orElseThrow()
+                                : named(inventory, seen),
+                        ofGroup);
+        Source source = found.source();
         Optional<ReplaySources.After> changes = replayed.orElse(source).changes();
-        if (changes.isEmpty() && until.revision().isPresent()) {
+        if (changes.isEmpty() && until.revision().isPresent() && until.exact()) {
             refuse(choice.known().whyIncomplete().map(why -> "etcd-aws " + why + ". Nothing was changed"));
         }
-        List<String> warnings = new ArrayList<>(changes.isEmpty() ? List.of() : replay.check(changes.get()));
+        List<String> warnings = check(found, changes, choice);
         latest.ifPresent(it -> warnings.addAll(it.warnings()));
-        Optional<String> objection = choice.objection(source.candidate());
+        return new Chosen(source, choice, inventory, found.adviser(), warnings);
+    }
+
+    /** A refusal names all losses, because its advice accepts them all. Returns the lines for the plan. */
+    private List<String> check(FoundSource found, Optional<ReplaySources.After> changes, DataChoice choice)
+            throws CommandFailed, IOException {
+        Optional<String> objection = choice.objection(found.source().candidate());
+        List<String> warnings = new ArrayList<>(found.warnings());
+        try {
+            if (changes.isPresent()) {
+                warnings.addAll(new ReplayPlan(choice.criteria(), found.adviser()).check(changes.get()));
+            }
+        } catch (CommandFailed e) {
+            throw objection.map(why -> AdvisedRefusal.after(why, e)).orElse(e);
+        }
         if (objection.isPresent()) {
+            throw found.adviser().objection(objection.get(), found.source().reached());
+        }
+        return warnings;
+    }
+
+    /** If most nodes do not answer, the data is only chosen for the advice. */
+    private Chosen chooseIfMostAnswer(Observation seen) throws CommandFailed, IOException {
+        Optional<String> silence = request.criteria(request.until(), false).whyNodesMayServe(seen);
+        if (silence.isEmpty()) {
+            return choose(seen);
+        }
+        if (!request.isLatest()) {
             throw new AdvisedRefusal(
                     ExitCode.REFUSED,
-                    objection.get(),
-                    choice.adviceFor(source.candidate()).acceptingLoss());
+                    silence.get(), "To restore although their data will be lost",
+                    request.exactly().acceptingLoss());
         }
-        return new Chosen(source, choice, inventory, warnings);
+        Chosen chosen;
+        try {
+            chosen = choose(seen);
+        } catch (CommandFailed e) {
+            throw AdvisedRefusal.after(silence.get(), e);
+        }
+        throw chosen.adviser().objection(silence.get(), chosen.source().reached());
     }
 
     RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
-        Chosen chosen = choose(seen);
+        Chosen chosen = chooseIfMostAnswer(seen);
         Source source = chosen.source();
         DataChoice choice = chosen.choice();
         DataInventory inventory = chosen.inventory();
-        checkMembersOutside(source.candidate(), choice);
-        Preparation.Prepared prepared = prepare(source, choice, inventory);
+        Optional<String> outside = new OutsideSearch(ports, data, choice).check(source.candidate(), seen);
+        if (outside.isPresent()) {
+            throw chosen.adviser().objection(outside.get(), source.reached());
+        }
+        Preparation.Prepared prepared = prepare(chosen);
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data()));
         lines.addAll(prepared.findings());
         lines.addAll(chosen.warnings());
@@ -99,7 +138,7 @@ record RestorePlanner(
         inventory
                 .lastChangesAfter(prepared.data())
                 .ifPresent(last -> lines.add(ReplayPlan.lost(choice, prepared.data(), last)));
-        requireLatest(prepared.data(), Optional.of(seen));
+        requireLatest(new FoundSource(source, chosen.adviser()), Optional.of(seen));
         return new RestorePlan.Begin(prepared.data(), prepared.directory(), choice, lines);
     }
 
@@ -118,23 +157,18 @@ record RestorePlanner(
                                 ports.operator()::say);
     }
 
-    /** Refuses to take older data for the latest if newer files were deleted, unless the operator agrees. */
-    void requireLatest(Candidate chosen, Optional<Observation> seen) throws CommandFailed {
-        boolean wantsLatest =
-                (request.isLatest() && chosen.isStored()) || request.location().isPresent();
-        if (wantsLatest && request.until().isLatest() && request.asOf().isEmpty()) {
-            try {
-                boolean lost = new LossSearch(
-                                ports.stores()::store, request.location(), seen.flatMap(ports.stores()::snapshots))
-                        .isLatestLost();
-                refuse(SnapshotLoss.objection(
-                        chosen, lost, request.criteria(Moment.LATEST, false), request.confirmed()));
-            } catch (IOException e) {
-                // Roles of earlier releases may not list versions, and a restore must work with them, too.
-                ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
-            }
-        }
-    }
+/** Refuses to take older data for the latest if newer files were deleted, unless the operator agrees. */
+void requireLatest(FoundSource chosen, Optional<Observation> seen) throws CommandFailed {
+Candidate data = chosen.source().reached();
+if (!request.wantsLatest() || request.asOf().isPresent() || request.criteria(Moment.LATEST, false).mayReplayInDoubt(request.confirmed())) { return; }
+try {
+Optional<BackupLoss> loss = new LossSearch(ports.stores()::store, request.location(), seen.flatMap(ports.stores()::snapshots)).find().filter(it -> it.isBeyond(data.version()));
+if (loss.isPresent()) { throw chosen.adviser().objection("the newest files of the backup are lost", data); }
+} catch (IOException e) {
+// Roles of earlier releases may not list versions, and a restore must work with them, too.
+ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
+}
+}
 
     private static void refuse(Optional<String> why) throws CommandFailed {
         if (why.isPresent()) {
@@ -142,15 +176,17 @@ record RestorePlanner(
         }
     }
 
-    private Candidate latest(DataChoice choice, DataInventory inventory) throws CommandFailed {
+    private Candidate latest(DataChoice choice, DataInventory inventory, Adviser adviser) throws CommandFailed {
         Optional<Candidate> latest = choice.latest();
         if (latest.isPresent()) {
             return latest.get();
         }
         Optional<String> unusable = choice.whyNoneIsUsable();
         if (unusable.isPresent()) {
-            throw new CommandFailed(
-                    inventory.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED), unusable.get());
+            throw adviser.refusal(
+                    inventory.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED),
+                    unusable.get(),
+                    Optional.empty());
         }
         Optional<DataVersion> oldest = inventory.known().candidates().stream()
                 .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT)
@@ -178,8 +214,8 @@ record RestorePlanner(
 
     private Source named(DataInventory inventory, Observation seen) throws CommandFailed, IOException {
         String name = request.source();
-        if (name.equals("-") || request.location().isPresent()) {
-            return given();
+        if (name.equals("-")) {
+            return file();
         }
         Optional<Source> found = inventory.find(name);
         if (found.isPresent()) {
@@ -194,18 +230,22 @@ record RestorePlanner(
         if (InstanceId.fromName(name).isPresent() && !Files.exists(file)) {
             throw new CommandFailed(ExitCode.CONFIGURATION, whyNoDataOn(new InstanceId(name), seen.group()));
         }
-        return given();
+        return file();
     }
 
     /** Opens standard input, a URL or a file, which requires no group. */
-    Source given() throws CommandFailed, IOException {
+    FoundSource given() throws CommandFailed, IOException {
+        return request.location().isPresent()
+                ? new OtherLocation(ports, workspace, request.location().get(), request).find()
+                : FoundSource.alone(file(), request);
+    }
+
+    private Source file() throws CommandFailed, IOException {
         String name = request.source();
         if (name.equals("-")) {
             return Source.file("standard input", ports.machine().now(), ports.operator()::standardInput);
         }
-        if (request.location().isPresent()) {
-            return new OtherLocation(ports, workspace, request.location().get(), request.until()).find();
-        }
+
         Path file = Path.of(name).toAbsolutePath();
         requireReadable(file);
         return Source.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
@@ -252,42 +292,17 @@ record RestorePlanner(
         }
     }
 
-    private void checkMembersOutside(Candidate chosen, DataChoice choice) throws CommandFailed {
-        Map<Address, PeerState> answers = ports.peers()
-                .probe(choice.known().membersOf(chosen).stream()
-                        .map(Candidate.KnownMember::address)
-                        .collect(Collectors.toSet()));
-        if (chosen.version().cluster().isEmpty()) {
-            return;
-        }
-        ClusterId old = chosen.version().cluster().get();
-        refuse(Restoring.mayReplace(old, answers, choice.seen())
-                .map(it -> it.reason().why() + "; " + it.fix()));
-        for (Address outside : Restoring.answeringOutside(old, answers, choice.seen())) {
-            refuse(choice.objection(
-                    chosen, outside, ports.peers().revision(outside).orElse(0)));
-        }
-    }
-
     /** If the data cannot be used, the failure offers the next best. */
-    private Preparation.Prepared prepare(Source source, DataChoice choice, DataInventory inventory)
-            throws CommandFailed {
-        ReplayPlan replay = new ReplayPlan(choice.criteria(), request);
+    private Preparation.Prepared prepare(Chosen chosen) throws CommandFailed {
+        DataChoice choice = chosen.choice();
         try {
-            return new Preparation(ports, tool, workspace, policy, replay)
+            return new Preparation(ports, tool, workspace, policy, new ReplayPlan(choice.criteria(), chosen.adviser()))
                     .prepare(
-                            source,
+                            chosen.source(),
                             choice.known().highestRevision(),
                             choice.seen().self());
         } catch (IOException e) {
-            Candidate snapshot =
-                    source.changes().map(ReplaySources.After::snapshot).orElse(source.candidate());
-            String offer = request.location().isPresent()
-                            && source.candidate().version().cluster().isPresent()
-                    ? ". To begin with the snapshot before it, add --revision "
-                            + (snapshot.version().revision() - 1)
-                    : new Alternative(choice, inventory).to(source, e);
-            throw new CommandFailed(source.exitCodeOf(e), FileErrors.describe(e) + ". Nothing was changed" + offer);
+            throw chosen.adviser().failure(chosen.source(), e);
         }
     }
 

@@ -1,11 +1,15 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.model.DataDirectory;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.OldDatabases;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -17,12 +21,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** etcd's data on this node while a snapshot is restored: the new data is made beside the old, so that only renames are left. */
 final class RestoredData {
@@ -31,6 +34,9 @@ final class RestoredData {
 
     private static final String REQUEST = "request";
     private static final String GOES_BACK = "goes-back";
+    private static final String TYPED = "typed";
+    private static final String KEPT = "kept";
+    private static final String BOOT = "boot";
 
     /** The database in a member's directory. */
     private static final Path DATABASE = Path.of("snap", "db");
@@ -40,7 +46,6 @@ final class RestoredData {
 
     private final Path directory;
     private final ReplaceableData etcdData;
-    private Optional<Path> kept = Optional.empty();
 
     private boolean created;
 
@@ -87,18 +92,29 @@ final class RestoredData {
      *
      * @return the new cluster's id
      */
-    ClusterId begin(Path prepared, String request, boolean goesBack) throws IOException {
+    ClusterId begin(Path prepared, Restore.Request request, boolean goesBack) throws IOException {
         Path target = workFile("data");
         ScratchDirectory.deleteTree(target);
         Files.move(prepared, target, StandardCopyOption.ATOMIC_MOVE);
-        Files.writeString(workFile(REQUEST), request);
-        Files.writeString(workFile(GOES_BACK), goesBack ? request : "");
+        Files.writeString(workFile(REQUEST), request.data());
+        Files.writeString(workFile(TYPED), request.typed());
+        Files.deleteIfExists(workFile(KEPT));
+        Files.writeString(workFile(GOES_BACK), goesBack || !request.until().isLatest() ? request.data() : "");
         return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
     }
 
-    /** Whether an earlier run with this request began to replace a cluster that served. */
+    /** Whether an earlier run with this request began to go back in time. */
     boolean wentBack(String request) throws IOException {
         return note(GOES_BACK).filter(request::equals).isPresent();
+    }
+
+    /** Whether the restore that has begun goes back in time. */
+    boolean restoresThePast() throws IOException {
+        return note(GOES_BACK).filter(it -> !it.isEmpty()).isPresent();
+    }
+
+    boolean wasTypedAs(String typed) throws IOException {
+        return note(TYPED).filter(typed::equals).isPresent();
     }
 
     /** The request that is being restored, if a restore has begun. */
@@ -126,15 +142,7 @@ final class RestoredData {
         return clusterOf(directory.resolve(WORK).resolve("data/member").resolve(DATABASE));
     }
 
-    /** The cluster that a member's database belongs to, as its write-ahead log says. */
-    Optional<ClusterId> clusterOf(Path database) {
-        Path log = database.resolveSibling("../wal").normalize();
-        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.of(log))
-                .inspect()
-                .directory()
-                .identity()
-                .map(DataDirectory.Identity::cluster);
-    }
+Optional<ClusterId> clusterOf(Path database) { return new OldDatabases(directory).clusterOf(database); }
 
     /** Where a snapshot of the replaced cluster is kept if there is no other place. */
     Path replacedFile(Instant now) {
@@ -146,19 +154,7 @@ final class RestoredData {
         return directory.resolve("member").resolve(DATABASE);
     }
 
-    /** The databases that were set aside, the latest first. */
-    List<Path> oldDatabases() throws IOException {
-        if (Files.notExists(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> children = Files.list(directory)) {
-            return children.filter(child -> child.getFileName().toString().startsWith("member.old-"))
-                    .sorted(Comparator.reverseOrder())
-                    .map(child -> child.resolve(DATABASE))
-                    .filter(Files::isRegularFile)
-                    .toList();
-        }
-    }
+List<Path> oldDatabases() throws IOException { return new OldDatabases(directory).list(); }
 
     /** Whether an etcd runs with the present data. */
     boolean isInUse() throws IOException {
@@ -178,33 +174,58 @@ final class RestoredData {
             throw new IOException(
                     "cannot find the process of etcd; stop etcd on this node, then run the command again");
         }
-        kept = Optional.of(etcdData.setAside(now));
-        return kept;
+        Path kept = etcdData.setAside(now);
+        Files.writeString(workFile(KEPT), String.valueOf(kept.getFileName()));
+        return Optional.of(kept);
     }
 
-    /** Puts the data back that this run has set aside, if any. */
-    void putBack(InstanceId self) throws IOException {
-        if (kept.isPresent()) {
-            etcdData.adopt(kept.get(), self);
-            kept = Optional.empty();
+    /** The data that this restore has set aside, also in an earlier run. */
+    private Optional<Path> kept() throws IOException {
+        return note(KEPT).filter(name -> name.startsWith("member.old-")).map(directory::resolve);
+    }
+
+    /** Whether that data is newer than a limit. etcd may have taken writes until it was stopped. */
+    boolean keptExceeds(RevisionLimit limit, EtcdTool tool) throws IOException {
+        Optional<Path> database = kept().map(it -> it.resolve(DATABASE))
+                .filter(it -> clusterOf(it).equals(Optional.of(limit.cluster())));
+        try {
+            return database.isPresent()
+                    && limit.isExceededBy(tool.revision(database.get().toString(), database.get()));
+        } catch (DamagedSnapshot e) {
+            return false; // The plan has skipped it.
         }
     }
 
-    void putInPlace(InstanceId self) throws IOException {
+    /** Puts the data back that this restore has set aside, if any. */
+    void putBack(InstanceId self) throws IOException {
+        Optional<Path> kept = kept().filter(Files::exists);
+        if (kept.isPresent()) {
+            etcdData.adopt(kept.get(), self);
+        }
+    }
+
+    void putInPlace(InstanceId self, Optional<Boot> boot) throws IOException {
+        Files.writeString(workFile(BOOT), boot.map(Boot::toString).orElse(""));
         etcdData.adopt(workFile("data").resolve("member"), self);
     }
 
-    /** When that was done, unless {@link #cleanUp} was done since. */
-    Optional<Instant> placedAt() throws IOException {
+    /** How long ago that was done, without the steps of the wall clock; empty if {@link #cleanUp} was done since. */
+    Optional<Duration> sincePlaced(RestorePorts.Machine machine) throws IOException {
         Path made = directory.resolve(WORK).resolve("data");
-        return Files.exists(made) && !Files.exists(made.resolve("member"))
-                ? Optional.of(Files.getLastModifiedTime(made).toInstant())
-                : Optional.empty();
+        if (!Files.exists(made) || Files.exists(made.resolve("member"))) {
+            return Optional.empty();
+        }
+        Duration step = note(BOOT)
+                .flatMap(Boot::parse)
+                .flatMap(then -> machine.boot().map(now -> now.stepSince(then)))
+                .orElse(Duration.ZERO);
+        return Optional.of(Duration.between(Files.getLastModifiedTime(made).toInstant(), machine.now())
+                .minus(step));
     }
 
     /** Deletes what was only made for the restore. The workspaces of other runs stay. */
     void cleanUp() throws IOException {
-        for (String name : List.of("data", REQUEST, GOES_BACK)) {
+        for (String name : List.of("data", REQUEST, GOES_BACK, TYPED, KEPT, BOOT)) {
             ScratchDirectory.deleteTree(directory.resolve(WORK).resolve(name));
         }
     }

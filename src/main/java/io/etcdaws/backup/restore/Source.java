@@ -85,6 +85,11 @@ record Source(
         return wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(failure);
     }
 
+    /** The data as advice names it: a snapshot alone if no change follows it. */
+    Candidate reached() {
+        return changes.map(ReplaySources.After::reached).orElse(candidate);
+    }
+
     Source as(Candidate other) {
         return new Source(other, size, description, opener, changes);
     }

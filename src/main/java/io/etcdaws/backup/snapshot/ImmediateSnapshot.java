@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -20,12 +22,29 @@ public final class ImmediateSnapshot {
     /** Blocks until the store has a snapshot with all that the member has now. */
     public static Snapshot save(Snapshots snapshots, Supplier<CompletionStage<MemberSnapshot>> stream)
             throws IOException {
+        return write(snapshots, () -> EtcdException.await(stream.get()));
+    }
+
+    /** The same for data that no longer changes. Empty if the store has a snapshot with all of it, or if it has never had a key. */
+    public static Optional<Snapshot> saveIfNewer(Snapshots snapshots, Snapshots.Origin<IOException> stopped)
+            throws IOException {
+        try (MemberSnapshot data = stopped.open()) {
+            long saved = snapshots.catalog().revisions().entrySet().stream()
+                    .filter(it -> it.getKey().cluster().equals(data.cluster()))
+                    .mapToLong(Map.Entry::getValue)
+                    .max()
+                    .orElse(1);
+            return data.revision() > saved ? Optional.of(write(snapshots, stopped)) : Optional.empty();
+        }
+    }
+
+    private static Snapshot write(Snapshots snapshots, Snapshots.Origin<IOException> origin) throws IOException {
         // This may be the last copy of the data, which matters more than the growth of etcd's database.
         SnapshotWriter writer = snapshots.writer().withoutTimeout();
         Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
         do {
             Instant now = snapshots.now();
-            SnapshotWriter.Result result = writer.save(() -> EtcdException.await(stream.get()), now, now);
+            SnapshotWriter.Result result = writer.save(origin, now, now);
             if (result.lacksNothing()) {
                 return result.snapshot();
             }

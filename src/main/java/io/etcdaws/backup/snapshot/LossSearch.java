@@ -1,5 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -16,22 +17,11 @@ public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url,
     /** A store that hangs must not delay a restore. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    public record Loss(StoredGroup group, Instant since) {}
 
-    private interface Question<T> {
-        Optional<T> ask(LostFiles files) throws IOException;
-    }
 
-    public boolean isLatestLost() throws IOException {
-        return first(files -> files.includeTheLatest() ? Optional.of(files) : Optional.empty())
-                .isPresent();
-    }
 
-    public Optional<Loss> find() throws IOException {
-        return first(files -> files.since().map(since -> new Loss(files.group(), since)));
-    }
 
-    private <T> Optional<T> first(Question<T> question) throws IOException {
+    public Optional<BackupLoss> find() throws IOException {
         if (url.map(stores)
                 .or(() -> own.map(it -> it.group().store()))
                 .flatMap(SnapshotStore::versions)
@@ -43,8 +33,7 @@ public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url,
             for (StoredGroup group : url.isPresent()
                     ? groupsAt(url.get())
                     : List.of(own.orElseThrow().group())) {
-                Optional<T> answer = question.ask(
-                        new LostFiles(group, group.store().versions().orElseThrow()));
+                Optional<BackupLoss> answer = new LostFiles(group, group.store().versions().orElseThrow()).find();
                 if (answer.isPresent()) {
                     return answer;
                 }

@@ -52,7 +52,7 @@ import java.util.stream.Stream;
 public final class Snapshots {
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
-    private static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
+    static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
     private static final String DRILLED = ".drilled";
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
@@ -178,11 +178,12 @@ public final class Snapshots {
                 .map(Snapshot::point);
     }
 
-    /** The snapshots with a description and without a mark, the newest first. */
+    /** The snapshots with both files and without a mark, the newest first. */
     public Stream<SnapshotId> unmarked() throws IOException {
         List<String> names = store.list(prefix);
         Set<SnapshotId> marked = marks.in(names);
-        return ids(names, DESCRIPTION::equals).filter(id -> !marked.contains(id));
+        Set<SnapshotId> withData = ids(names, DATA::equals).collect(Collectors.toSet());
+return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
     }
 
     /** The snapshot of this name, unless it cannot be read or is suspect. */

@@ -2,16 +2,26 @@ package io.etcdaws.backup.store;
 
 import io.etcdaws.backup.rules.FileVersion;
 import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.EncodingType;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 
@@ -20,8 +30,13 @@ public final class S3Versions {
 
     private static final String LIST = "s3:ListBucketVersions";
 
+/** The reader of a file checks the rest against its checksum. */
+private static final int COMPARED_BYTES = 64 * 1024;
+
+private static final int COMPARED_AT_ONCE = 16;
+
     /** A version, or without an id the marker of a deletion. */
-    private record Entry(String key, Optional<String> id, Instant at, boolean latest) {}
+    private record Entry(String key, Optional<String> id, Instant at, boolean latest, long size, String etag) {}
 
     private final S3Store store;
     private final S3Bucket bucket;
@@ -63,13 +78,42 @@ public final class S3Versions {
         } while (Boolean.TRUE.equals(page.isTruncated()));
     }
 
-    private FileVersion version(Entry entry, Optional<Entry> newer) {
+    public InputStream open(FileVersion version) throws IOException { return store.open(version.name(), version.id()); }
+
+/** Applies {@link FileVersion#originals} to what {@link #visit} has passed on. */
+public List<FileVersion> originals(List<FileVersion> listed) throws IOException {
+Map<String, List<FileVersion>> byName = new LinkedHashMap<>();
+listed.forEach(it -> byName.computeIfAbsent(it.name(), name -> new ArrayList<>()).add(0, it));
+Map<FileVersion, String> heads = hashHeads(byName.values().stream()
+ .flatMap(same -> same.stream().filter(it -> it.size() > 0 && same.stream().anyMatch(other -> other.size() == it.size() && !other.etag().equals(it.etag())))).toList());
+BiPredicate<FileVersion, FileVersion> sameContent = (one, other) -> one.size() == other.size() && Objects.equals(heads.get(one), heads.get(other));
+return byName.values().stream().flatMap(it -> FileVersion.originals(it, sameContent).stream()).toList();
+}
+
+private Map<FileVersion, String> hashHeads(List<FileVersion> files) throws IOException {
+Map<FileVersion, String> hashes = new HashMap<>();
+for (int from = 0; from < files.size(); from += COMPARED_AT_ONCE) {
+List<S3Bucket.Call<String>> calls = files.stream().skip(from).limit(COMPARED_AT_ONCE).map(this::hashHead).toList();
+for (int i = 0; i < calls.size(); i++) { hashes.put(files.get(from + i), calls.get(i).await()); }
+}
+return hashes;
+}
+
+private S3Bucket.Call<String> hashHead(FileVersion file) {
+return bucket.start("s3:GetObjectVersion", s3 -> s3.getObject(it -> it.bucket(bucket.name()).key(prefix + file.name()).versionId(file.id()).range("bytes=0-" + (Math.min(file.size(), COMPARED_BYTES) - 1)),
+ AsyncResponseTransformer.<GetObjectResponse>toPublisher()).thenCompose(answer -> {
+ MessageDigest digest = SnapshotStore.sha256Digest();
+ return answer.subscribe(digest::update).thenApply(end -> HexFormat.of().formatHex(digest.digest()));
+ }));
+}
+
+private FileVersion version(Entry entry, Optional<Entry> newer) {
         return new FileVersion(
                 entry.key().substring(prefix.length()),
                 entry.id().orElseThrow(),
                 entry.at().truncatedTo(ChronoUnit.SECONDS),
                 newer.map(it -> it.at().truncatedTo(ChronoUnit.SECONDS)),
-                newer.flatMap(Entry::id).isPresent());
+                newer.flatMap(Entry::id).isPresent(), entry.size(), entry.etag());
     }
 
     /** In S3's order, which the SDK splits into two lists: by name, and the newest first. */
@@ -79,15 +123,11 @@ public final class S3Versions {
                         page.versions().stream()
                                 .map(it -> new Entry(
                                         it.key(),
-                                        Optional.of(it.versionId()),
-                                        it.lastModified(),
-                                        Boolean.TRUE.equals(it.isLatest()))),
+                                        Optional.of(it.versionId()), it.lastModified(), Boolean.TRUE.equals(it.isLatest()), Objects.requireNonNullElse(it.size(), 0L), Objects.requireNonNullElse(it.eTag(), it.versionId()))),
                         page.deleteMarkers().stream()
                                 .map(it -> new Entry(
                                         it.key(),
-                                        Optional.empty(),
-                                        it.lastModified(),
-                                        Boolean.TRUE.equals(it.isLatest()))))
+                                        Optional.empty(), it.lastModified(), Boolean.TRUE.equals(it.isLatest()), 0, "")))
                 .sorted(Comparator.comparing(Entry::key)
                         .thenComparing(Comparator.comparing(Entry::at)
                                 .thenComparing(Entry::latest)

@@ -7,14 +7,17 @@ import io.etcdaws.model.Examination;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** The files on this machine. All calls block, and all but {@link #tryData} only briefly. */
+/** The files on this machine. All calls block, and all but {@link #tryData} and {@link #stoppedSnapshot} only briefly. */
 public interface LocalFiles {
     /**
      * The state of the local files.
@@ -35,8 +38,15 @@ public interface LocalFiles {
             Optional<Condition> expiring,
             Optional<EtcdConfigFile> configFile) {
         Contents with(Examination found) {
-            return new Contents(
-                    dataDirectory.with(found), peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile);
+            return with(dataDirectory.with(found));
+        }
+
+        Contents atRevision(OptionalLong revision) {
+            return with(dataDirectory.atRevision(revision));
+        }
+
+        private Contents with(DataDirectory data) {
+            return new Contents(data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile);
         }
 
         public Contents with(Optional<EtcdConfigFile> found) {
@@ -96,6 +106,15 @@ public interface LocalFiles {
 
     /** Reads the data if no etcd uses it, and looks for the reason why etcd has exited. */
     Examination examine();
+
+    /**
+     * The highest revision of a cluster in the database, and in the one that was set aside last, as for a restore that failed. It is 0 if they
+     * are missing or damaged, and empty if an etcd runs or they cannot be read.
+     */
+OptionalLong stoppedRevision(ClusterId cluster);
+
+    /** Reads the database as a snapshot. The stream fails if an etcd uses the database meanwhile. */
+    MemberSnapshot stoppedSnapshot() throws IOException;
 
     /** Counts a rebuild of this member for the limit. */
     void recordRebuild(MemberId member) throws IOException;

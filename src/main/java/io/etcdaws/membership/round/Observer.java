@@ -13,9 +13,11 @@ import io.etcdaws.membership.round.Reconciler.FilesRead;
 import io.etcdaws.membership.round.Reconciler.GroupScanned;
 import io.etcdaws.membership.round.Reconciler.InstancesLookedUp;
 import io.etcdaws.membership.rules.Recheck;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.aws.AwsFailure;
 import java.util.List;
@@ -127,6 +129,10 @@ public final class Observer {
 
     /** Comes last: an empty data directory only counts as lost if it was empty after the members listed this node as started. */
     private Behavior<Command> readFiles() {
-        return run.await(run.onDisk(run.services().files()::read), FilesRead::new);
+        LocalFiles files = run.services().files();
+        Optional<RevisionLimit> limit = draft.group().clusterTag().flatMap(ClusterTag::limit);
+        return run.await(
+                run.onDisk(() -> limit.isPresent() ? files.read().atRevision(files.stoppedRevision(limit.get().cluster())) : files.read()),
+                FilesRead::new);
     }
 }

@@ -307,11 +307,12 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private Behavior<Command> startWithOwnDataOrAskPeers(Optional<Node> node) {
         LocalFiles.Contents files = situation.files.orElseThrow();
-        boolean mayBeSecond = situation
+        boolean inDoubt = situation
                 .group
-                .filter(group -> SecondCluster.isPossible(files.dataDirectory(), files.storedCluster(), group))
+                .filter(group -> group.desiredCapacity() == 0
+                        || SecondCluster.isPossible(files.dataDirectory(), files.storedCluster(), group))
                 .isPresent();
-        return ownData.decide(node, files, files.etcdEndedEarly() || mayBeSecond)
+        return ownData.decide(node, files, files.etcdEndedEarly() || inDoubt)
                 .map(decided -> enactor.carryOut(decided, Map.of()))
                 .orElseGet(this::readMetadata);
     }

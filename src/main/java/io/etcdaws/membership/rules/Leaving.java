@@ -66,6 +66,10 @@ public final class Leaving {
 
     /** The decision of a terminating node; empty for other nodes. */
     static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, Policy policy) {
+        if (policy.periodic().isEmpty() && LastSnapshot.endsEtcd(observation)) {
+            String why = "the group's desired capacity is 0, so etcd stays stopped: its writes would be in no snapshot";
+            return Optional.of(Wait.forOthers("EC2 to terminate this instance", Rule.LEAVE_CLUSTER.because(why)));
+        }
         return ifNoticed(observation, policy)
                 .filter(leaving -> leaving.notice.isCertain())
                 .map(leaving -> leaving.prepareTermination(found));
@@ -165,7 +169,7 @@ public final class Leaving {
         if (!LastSnapshot.canBeSaved(observation) && data.mustStartData()) {
             return OwnData.decide("its last snapshot is not saved yet", observation, policy);
         }
-        boolean canBeSaved = LastSnapshot.canBeSaved(observation);
+        boolean canBeSaved = LastSnapshot.canBeSaved(observation) || snapshot.stopsEtcd();
         String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
         String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
         return TerminateHook.waitAndExtend(awaited, fix + ". " + TO_SKIP_SNAPSHOT, reason(why), observation);

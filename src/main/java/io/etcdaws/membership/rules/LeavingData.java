@@ -54,7 +54,9 @@ record LeavingData(Observation observation, Policy policy) {
 
     /** If its etcd cannot provide one, the voters of a quorum save theirs. A cluster that has never served has no data to lose. */
     boolean needsLastSnapshot(FoundClusters found) {
-        if (LastSnapshot.canBeSaved(observation)) {
+        if (LastSnapshot.canBeSaved(observation)
+                || (LastSnapshot.endsEtcd(observation)
+                        && observation.continuity().lastSnapshot().stopsEtcd())) {
             return true;
         }
         // After a reboot in a group without a tag, only etcd can tell that its data has never served.

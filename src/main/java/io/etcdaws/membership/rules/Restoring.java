@@ -21,6 +21,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -28,14 +29,11 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +69,7 @@ public final class Restoring {
             String finished = "the restore on this node to finish";
             String fix = "run etcd-aws snapshot restore again on this node if it was interrupted";
             Reason here = reason("a snapshot is being restored on this node as cluster " + cluster, observation);
-            return Optional.of(
-                    policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
-                            ? TerminateHook.waitAndExtend(finished, fix, here, observation)
-                            : Wait.untilSafe(finished, fix, here));
+            return Optional.of(hold(finished, fix, here, observation, policy));
         }
         Reason reason = reason(
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
@@ -83,6 +78,7 @@ public final class Restoring {
         return UnknownFormat.decide(found, observation)
                 .or(() -> OwnData.refuseDataWithoutLog(observation.dataDirectory()))
                 .or(() -> OwnData.refuseCopiedData(observation))
+                .or(() -> keepNewerData(tag.get(), observation, policy))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
     }
@@ -121,6 +117,63 @@ public final class Restoring {
                 || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));
     }
 
+    /** Only a stopped etcd has a last revision. The restoring node ends the restore, because only it knows that nothing has started. */
+    private static Optional<Decision> keepNewerData(ClusterTag tag, Observation observation, Policy policy) {
+        DataDirectory data = observation.dataDirectory();
+        RevisionLimit limit = tag.limit().orElse(null);
+if (limit == null || data.isUnknown() || (data.isEmpty() && data.revision().orElse(0) == 0)) {
+            return Optional.empty();
+        }
+        InstanceId restores = tag.restore().orElseThrow().on();
+        Optional<InstanceId> newer = newerDataOn(tag, observation);
+        if (newer.isPresent()) { String fix = "run etcd-aws snapshot restore "
+                    + (observation.group().mayReturn(restores)
+                            ? "again on " + restores + " if it was interrupted"
+                            : "latest on " + newer.get());
+            Reason reason = reason(
+                    "the data on " + newer.get() + " is newer than the data that " + restores + " restores",
+                    observation);
+            return Optional.of(hold("the restore to be cancelled", fix, reason, observation, policy));
+        }
+        if (!(observation.ownEtcd() instanceof NotServing)) {
+            return Optional.empty();
+        }
+        String replaces = "the restore on " + restores + " may only replace data up to revision " + limit.revision();
+        if (data.revision().isEmpty()) {
+            return Optional.of(hold(
+                    "the revision of the data on this node",
+                    "stop etcd on this node, and let etcd-aws read its data directory",
+                    reason(replaces, observation),
+                    observation,
+                    policy));
+        }
+        long own = data.revision().getAsLong();
+        return limit.isExceededBy(own)
+                ? Optional.of(write(
+                        tag.withNewerDataOn(observation.self().id()),
+                        reason(replaces + ", and this node has revision " + own, observation),
+                        observation))
+                : Optional.empty();
+    }
+
+    private static Optional<InstanceId> newerDataOn(ClusterTag tag, Observation observation) {
+        return tag.limit().flatMap(RevisionLimit::exceededOn).filter(observation.group()::mayReturn);
+    }
+
+    /** Waits, and keeps this instance from terminating with its data. */
+    private static Decision hold(String waitingFor, String fix, Reason reason, Observation observation, Policy policy) {
+        return policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
+                ? TerminateHook.waitAndExtend(waitingFor, fix, reason, observation)
+                : Wait.untilSafe(waitingFor, fix, reason);
+    }
+
+    private static Decision write(ClusterTag tag, Reason reason, Observation observation) {
+        return observation
+                .tagRefusal()
+                .<Decision>map(why -> new Refuse(Describe.toAllowTag(why), reason))
+                .orElseGet(() -> new WriteTag(tag, reason));
+    }
+
     private static Optional<Decision> giveUpData(Observation observation, Policy policy, Reason reason) {
         DataDirectory data = observation.dataDirectory();
         if (data.isUnknown()) {
@@ -137,10 +190,7 @@ public final class Restoring {
             ClusterTag tag, PendingRestore restore, Observation observation, Reason reason) {
         InstanceId self = observation.self().id();
         if (!restore.fenced().contains(self)) {
-            return Optional.of(observation
-                    .tagRefusal()
-                    .<Decision>map(why -> new Refuse(Describe.toAllowTag(why), reason))
-                    .orElseGet(() -> new WriteTag(tag.withFenced(self, observation.group()), reason)));
+            return Optional.of(write(tag.withFenced(self, observation.group()), reason, observation));
         }
         if (observation.continuity().notice().filter(Notice::isCertain).isPresent()) {
             return Optional.empty(); // It has nothing left to do here.
@@ -209,6 +259,18 @@ public final class Restoring {
         if (running.isPresent()) {
             return Optional.of(refuse(UnreadableMembers.FIX, running.get().why()));
         }
+        // A node that rejects this one does not hang, and may well serve.
+        return whyMostAreUnclear(observation)
+                .flatMap(why -> observation
+                        .otherInstances()
+                        .flatMap(instance -> observation.etcdOn(instance).filter(Rejected.class::isInstance).stream()
+                                .map(state -> instance.id() + " " + state.describe()))
+                        .findFirst()
+                        .map(rejection -> refuse(UnreadableMembers.FIX, why + ". " + rejection)));
+    }
+
+    /** Why the old cluster may be running out of this node's sight. A restore then requires that the operator gives up its data. */
+    public static Optional<String> whyMostAreUnclear(Observation observation) {
         List<String> unclear = observation
                 .otherInstances()
                 .filter(instance -> instance.state() == InstanceState.RUNNING)
@@ -218,22 +280,12 @@ public final class Restoring {
                         .isPresent())
                 .map(Describe::instance)
                 .toList();
-        if (unclear.size() < ClusterView.quorumOf(observation.group().expected().size())) {
-            return Optional.empty();
-        }
-        String why = "the old cluster may still be running, because most nodes do not answer or reject this node: "
-                + String.join(", ", unclear);
-        // A node that rejects this one does not hang, and may well serve.
-        return Optional.of(observation
-                .otherInstances()
-                .flatMap(instance -> observation.etcdOn(instance).filter(Rejected.class::isInstance).stream()
-                        .map(state -> instance.id() + " " + state.describe()))
-                .findFirst()
-                .map(rejection -> refuse(UnreadableMembers.FIX, why + ". " + rejection))
-                .orElseGet(() -> refuse(
-                        "wait until they have started, and check the network between them and this node. If they hang,"
-                                + " terminate them. To restore although their data will be lost, add --replace",
-                        why)));
+        return unclear.size()
+                        < ClusterView.quorumOf(observation.group().expected().size())
+                ? Optional.empty()
+                : Optional.of(
+                        "the old cluster may still be running, because most nodes do not answer or reject this node: "
+                                + String.join(", ", unclear));
     }
 
     /** Whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
@@ -263,48 +315,10 @@ public final class Restoring {
         return answers || exists;
     }
 
-    /**
-     * Why no snapshot of that cluster may be restored: its old members may have been detached from the group, where they do not obey the
-     * group's tag. Empty if it may.
-     *
-     * @param members what answers where the snapshot's members were
-     */
-    public static Optional<Refuse> mayReplace(ClusterId old, Map<Address, PeerState> members, Observation observation) {
-        List<String> outside = answeringOutside(old, members, observation).stream()
-                .map(Address::toString)
-                .toList();
-        return outside.size() >= ClusterView.quorumOf(members.size())
-                ? Optional.of(outsideTheGroup(outside))
-                : Optional.empty();
-    }
-
-    /** Where members of that cluster answer, although AWS lists no instance of the group there. */
-    public static List<Address> answeringOutside(
-            ClusterId old, Map<Address, PeerState> members, Observation observation) {
-        return members.entrySet().stream()
-                .filter(member ->
-                        member.getValue().reportedCluster().filter(old::equals).isPresent())
-                .filter(member -> !(member.getKey().isName() && servesInGroup(member.getValue(), observation)))
-                .map(Map.Entry::getKey)
-                .filter(address -> observation.group().findAt(address).isEmpty())
-                .sorted(Comparator.comparing(Address::toString))
-                .toList();
-    }
-
-    /** A DNS name does not say which instance it is, but the member's id does. */
-    private static boolean servesInGroup(PeerState state, Observation observation) {
-        return state instanceof PeerState.Serving member
-                && observation.peers().entrySet().stream()
-                        .filter(peer ->
-                                observation.group().findAt(peer.getKey()).isPresent())
-                        .anyMatch(peer -> peer.getValue() instanceof PeerState.Serving it
-                                && it.cluster().equals(member.cluster())
-                                && it.self().equals(member.self()));
-    }
-
-    private static Refuse outsideTheGroup(List<String> members) {
+    /** Such members do not obey the group's tag. */
+    public static Refuse outsideTheGroup(List<String> members) {
         return refuse(
-                "terminate their instances first, or stop their etcd and remove its data",
+                "terminate their instances first, or attach them to the group again",
                 "old members that are not in the group could keep the old cluster running: "
                         + String.join(", ", members));
     }
@@ -360,6 +374,14 @@ public final class Restoring {
                 && !observation.hasPassed(TIME_TO_FINISH, placedAt.get());
     }
 
+    /** The tag that lets the old cluster start again; empty unless this node restores that cluster, with a limit. */
+    public static Optional<ClusterTag> withdrawn(ClusterId restored, Observation observation) {
+        return observation
+                .tag()
+                .filter(tag -> isUnderWayHere(restored, observation))
+                .flatMap(tag -> tag.limit().map(limit -> tag.served(limit.cluster())));
+    }
+
     /** Whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */
     public static boolean hasOldAlarm(ClusterId restored, Observation observation) {
         return observation.ownEtcd() instanceof PeerState.Serving here
@@ -377,10 +399,12 @@ public final class Restoring {
     /**
      * Whether an interrupted restore may continue with the data that it has prepared. If the old data is still in place, its cluster may
      * have accepted writes since then, so the restore begins again with all checks.
+     *
+     * @param goesBack whether it restores an earlier moment. Later writes do not matter then, and a new plan could choose another moment
      */
-    public static boolean mayResume(ClusterId prepared, Observation observation) {
+    public static boolean mayResume(ClusterId prepared, boolean goesBack, Observation observation) {
         return isUnderWayHere(prepared, observation)
-                && !observation.dataDirectory().holdsData();
+                && (goesBack || !observation.dataDirectory().holdsData());
     }
 
     /**
@@ -401,6 +425,8 @@ public final class Restoring {
             MUST_WAIT,
             /** The old cluster serves after all, and the operator did not want to replace it. */
             CANCELLED,
+            /** An instance has newer data than the restore may replace. */
+            NEWER_DATA,
             /** The group's tag does not name the restored cluster: not yet, or not any more. */
             UNTAGGED,
             /** Another node restores, too, and tagged the group later. */
@@ -433,6 +459,10 @@ public final class Restoring {
         Optional<ClusterTag> before = cancelled(tag.get(), findOld(tag.get(), observation));
         if (before.isPresent() && !restore.get().replace()) {
             return new Start(Start.Kind.CANCELLED, List.of(), before);
+        }
+        Optional<InstanceId> newer = newerDataOn(tag.get(), observation);
+        if (newer.isPresent()) {
+            return new Start(Start.Kind.NEWER_DATA, List.of(newer.get().value()));
         }
         List<String> open = observation
                 .otherInstances()

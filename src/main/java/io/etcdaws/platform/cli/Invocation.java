@@ -2,6 +2,7 @@ package io.etcdaws.platform.cli;
 
 import io.etcdaws.model.Shell;
 import io.etcdaws.platform.config.Durations;
+import io.etcdaws.platform.config.TypedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,10 +60,16 @@ public record Invocation(Command command, List<Given> given, List<String> argume
     public String repeatedWith(List<String> others) {
         Stream<String> options = given.stream()
                 .filter(it -> !it.name().equals("--yes"))
-                .flatMap(it -> it.value().isEmpty() ? Stream.of(it.name()) : Stream.of(it.name(), it.value()));
+                .flatMap(it -> it.value().isEmpty() ? Stream.of(it.name()) : Stream.of(it.name(), exactly(it)));
         return command.usage().fullName()
                 + Stream.concat(others.stream(), options)
                         .map(it -> " " + Shell.quote(it))
                         .collect(Collectors.joining());
     }
+
+/** A relative time would mean a later one when the suggestion is run. */
+private String exactly(Given typed) {
+return command.usage().options().stream().filter(it -> it.name().equals(typed.name())).findFirst()
+.map(it -> it.parser().apply(typed.value()) instanceof TypedTime time ? time.instant().toString() : typed.value()).orElse(typed.value());
+}
 }

@@ -1,5 +1,13 @@
 package io.etcdaws.platform.datadir;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.files.Bbolt;
 import io.etcdaws.platform.protobuf.Field;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -10,6 +18,8 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 
@@ -118,6 +128,40 @@ public final class DatabaseFile implements Closeable {
             return true;
         });
         return version.toString();
+    }
+
+    /** The size of the pages that are in use. etcd reserves more. */
+    public long bytes() {
+        return meta.pages() * meta.pageBytes();
+    }
+
+    /** The members of its cluster. */
+    public List<Member> members() throws IOException {
+        List<Member> members = new ArrayList<>();
+        visit("members", (id, value) -> members.add(member(id, value)));
+        return members;
+    }
+
+    private Member member(ByteBuffer id, ByteBuffer value) throws DamagedSnapshot {
+        try {
+            JsonObject json = JsonParser.parseString(
+                            StandardCharsets.UTF_8.decode(value).toString())
+                    .getAsJsonObject();
+            return new Member(
+                    MemberId.parseHex(StandardCharsets.UTF_8.decode(id).toString()),
+                    json.has("name") ? json.get("name").getAsString() : "",
+                    texts(json, "peerURLs").stream().map(PeerUrl::parse).toList(),
+                    texts(json, "clientURLs"),
+                    json.has("isLearner") && json.get("isLearner").getAsBoolean());
+        } catch (JsonParseException | IllegalArgumentException | IllegalStateException e) {
+            throw damaged(file);
+        }
+    }
+
+    private static List<String> texts(JsonObject json, String name) {
+        return json.get(name) instanceof JsonArray array
+                ? array.asList().stream().map(JsonElement::getAsString).toList()
+                : List.of();
     }
 
     /** The number or the flag with which a value begins; 0 if there is none. */

@@ -74,10 +74,14 @@ public record EtcdTool(Path program, Runner runner) {
         } catch (Failed e) {
             throw new DamagedSnapshot(name, "its database does not pass the check (" + e.reason + ")");
         }
-        return JsonParser.parseString(said.substring(said.lastIndexOf("{\"hash\"")))
+        long lastChange = JsonParser.parseString(said.substring(said.lastIndexOf("{\"hash\"")))
                 .getAsJsonObject()
                 .get("revision")
                 .getAsLong();
+        // The tool does not count a last change that a compaction has removed.
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return Math.max(lastChange, file.compacted());
+        }
     }
 
     /**

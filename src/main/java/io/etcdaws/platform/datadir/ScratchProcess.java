@@ -179,7 +179,12 @@ public final class ScratchProcess implements AutoCloseable {
         started = start.withFreePorts();
     }
 
-    public boolean runs() {
+    /** Whether this etcd says that it serves on its endpoint. Until then, an answer there may come from another process. */
+public boolean hasItsEndpoint() {
+try { return EtcdData.contains(log, "serving client traffic"); } catch (IOException e) { return false; }
+}
+
+public boolean runs() {
         return started.etcd().process().isAlive();
     }
 

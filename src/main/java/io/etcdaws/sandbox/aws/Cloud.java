@@ -136,7 +136,10 @@ public final class Cloud {
         move(known(id), "", TERMINATED);
     }
 
-    /** Terminates an instance with its lifecycle hook. */
+    /** Takes an instance out of the group, and leaves it running. */
+public synchronized void detach(String id) { move(known(id), "", known(id).state()); }
+
+/** Terminates an instance with its lifecycle hook. */
     public synchronized void retire(String id) {
         CloudInstance instance = known(id);
         if (!instance.counts()) {

@@ -9,6 +9,7 @@ import io.etcdaws.backup.jobs.PruneJob;
 import io.etcdaws.backup.jobs.RecordJob;
 import io.etcdaws.backup.jobs.RestorableJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
+import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.ImmediateSnapshot;
@@ -24,6 +25,7 @@ import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.membership.round.LastSnapshots;
+import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.model.Agreement;
@@ -148,8 +150,22 @@ new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
         return parts.settings()
                 .snapshots()
                 .location()
-                .map(location -> seen -> Threads.start("last-snapshot", () -> saveLast(parts, seen))
+                .map(location -> (seen, stopped) -> Threads.start(
+                                "last-snapshot",
+                                () -> stopped.isPresent()
+                                        ? saveStopped(parts, seen, stopped.get())
+                                        : saveLast(parts, seen))
                         .result());
+    }
+
+    private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
+        try (BackupStore own = parts.store().another()) {
+            return ImmediateSnapshot.saveIfNewer(
+                            own.snapshots(seen).from(Provenance.of(seen, agreement()), any -> new Confirmation.Unconfirmed("its etcd was stopped for a shutdown")), files::stoppedSnapshot)
+                    .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
+                            + ") from the files of the stopped etcd")
+                    .orElse("the last snapshot has all writes of the stopped etcd");
+        }
     }
 
     /** It may be the last copy, so even a member that differs saves it, as a suspect one. */

@@ -6,6 +6,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.Confirmation;
+import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -15,6 +16,8 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.Quota;
@@ -64,6 +67,7 @@ final class FakePorts
     private boolean complete = true;
     private Instant now = Instant.now();
     private Instant clock = now;
+    private Instant bootedAt = now;
     private Duration passed = Duration.ZERO;
     String said = "";
     String tag = "c1";
@@ -78,6 +82,7 @@ final class FakePorts
     boolean etcdServes = true;
     boolean unitRuns = true;
     boolean killedAfterTagging;
+boolean losesAnswerOfTag;
 
     FakePorts(Path data) {
         this.data = data;
@@ -137,7 +142,8 @@ final class FakePorts
             throw new CommandFailed(ExitCode.AWS, "cannot write the group's tag: not allowed");
         }
         tag = written.toString();
-        if (killedAfterTagging && written.restore().isPresent()) {
+        if (losesAnswerOfTag && written.restore().isPresent()) { throw new CommandFailed(ExitCode.AWS, "no answer"); }
+if (killedAfterTagging && written.restore().isPresent()) {
             throw new Killed();
         }
     }
@@ -258,5 +264,21 @@ final class FakePorts
 
     RestorePorts ports() {
         return new RestorePorts(this, this, this, this, this);
+    }
+
+    @Override
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) {
+        return ids.stream().collect(Collectors.toMap(id -> id, Instance::notFound));
+    }
+
+    @Override
+    public Optional<Boot> boot() {
+        return Optional.of(new Boot("first", bootedAt));
+    }
+
+    void stepClock(Duration step) {
+        clock = clock.plus(step);
+        now = now.plus(step);
+        bootedAt = bootedAt.plus(step);
     }
 }

@@ -22,15 +22,12 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Restores while something else is broken, too. Where the command gives advice, the test follows it. */
 class BadDayRestoreIT extends RestoringTest {
-    private static final Pattern ADVICE = Pattern.compile("run: etcd-aws (snapshot restore .+) \\(exit code");
 
     private LabNode aloneWithASnapshot() {
         return withASnapshot(groupOf(1), node -> {}).running().get(0);
@@ -41,9 +38,7 @@ class BadDayRestoreIT extends RestoringTest {
     }
 
     private static Result followAdvice(LabNode node, Result refusal) {
-        Matcher advice = ADVICE.matcher(refusal.stderr());
-        assertTrue(advice.find(), refusal::toString);
-        return node.run((advice.group(1) + " --yes").split(" ", -1));
+        return node.run(adviceIn(refusal, "--yes"));
     }
 
     private static void assertHas(String value, LabNode node) {
@@ -217,14 +212,14 @@ class BadDayRestoreIT extends RestoringTest {
     }
 
     @Test
-    void afterTheAdviceToReplaceTwoNodesThatHangNoWriteIsMissing() throws IOException {
+    void afterTheAdviceForTwoNodesThatHangNoWriteIsMissing() throws IOException {
         LiveGroup live = withoutRecording(groupOf(3));
         LabNode survivor = live.running().get(0);
         List<LabNode> hanging = List.copyOf(live.running().subList(1, 3));
         hanging.forEach(node -> node.machine().signal("STOP"));
-        assertEnds(7, "add --replace", restore(survivor, "latest"));
-
-        Processes.Running run = survivor.start("snapshot", "restore", "latest", "--yes", "--replace");
+        Result refused = restore(survivor, "latest");
+assertEnds(7, "most nodes do not answer", refused);
+Processes.Running run = survivor.start(adviceIn(refused, "--yes"));
         Awaitility.await()
                 .until(() -> !run.process().isAlive()
                         || Files.readString(run.stdout()).contains("Waiting for"));

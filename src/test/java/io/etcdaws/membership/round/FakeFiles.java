@@ -5,13 +5,16 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A machine's disk. */
 final class FakeFiles implements LocalFiles {
@@ -98,5 +101,15 @@ final class FakeFiles implements LocalFiles {
         done.add("set aside");
         data = DataDirectory.EMPTY;
         return "/var/lib/etcd/member.old";
+    }
+
+    @Override
+    public OptionalLong stoppedRevision(ClusterId cluster) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public MemberSnapshot stoppedSnapshot() throws IOException {
+        throw new IOException("these files have no database");
     }
 }

@@ -142,7 +142,7 @@ class LifecycleHooksTest extends PeriodicFixture {
     @Test
     void completesTheHookOfAShutdownOnlyAfterItsLastSnapshotIsSaved() {
         Calls<Observation, String> saves = new Calls<>();
-        snapshots = Optional.of(saves::ask);
+        snapshots = Optional.of((seen, stopped) -> saves.ask(seen));
         converged();
         noticed(Notice.Kind.TERMINATING);
         pass(Duration.ZERO);

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -168,7 +169,9 @@ public final class Lines {
             return InstanceNote.read("i-0000000a 1 c1 v2", data);
         }
         data = data.with(examination(words, data));
-        int written = words.indexOf("written-on");
+        int revision = words.indexOf("revision");
+data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
+int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }
 

@@ -11,14 +11,10 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -193,26 +189,6 @@ class RestoringTest {
                 refusal);
     }
 
-    @Test
-    void doesNotBeginWhileTheSnapshotsMembersServeOutsideTheGroup() {
-        Observation seen = scene("b").observation();
-        PeerState old = new PeerState.HoldsData(new ClusterId(0xc1), List.of(), "3.5.0");
-        PeerState silent = new PeerState.Silent("no answer");
-        Address first = new Address("10.9.9.8");
-        Address second = new Address("10.9.9.9");
-        Address replaced = new Address("10.0.0.2");
-
-        assertTrue(Restoring.mayReplace(new ClusterId(0xc1), Map.of(first, old, second, old, replaced, silent), seen)
-                .isPresent());
-        assertEquals(
-                Optional.empty(),
-                Restoring.mayReplace(new ClusterId(0xc1), Map.of(first, old, second, silent, replaced, old), seen),
-                "one of three cannot go on alone");
-        assertEquals(
-                Optional.empty(),
-                Restoring.mayReplace(RESTORED, Map.of(first, old, second, old), seen),
-                "another cluster has their addresses now");
-    }
 
     @ParameterizedTest
     @CsvSource({"serving leader, serving", "serving, silent"})
@@ -232,17 +208,6 @@ class RestoringTest {
         assertEquals(Rule.RESTORE_SNAPSHOT, waits.reason().rule());
     }
 
-    @Test
-    void aMemberWithADnsNameIsInTheGroupIfItServesOnOneOfItsInstances() {
-        Observation seen = scene().members("a").peer("a", "serving leader").observation();
-        Map<Address, PeerState> answers = Map.of(
-                new Address("etcd-1.example"),
-                seen.peers(PeerState.Serving.class).findFirst().orElseThrow());
-
-        assertEquals(Optional.empty(), Restoring.mayReplace(new ClusterId(0xc1), answers, seen));
-        assertTrue(Restoring.mayReplace(new ClusterId(0xc1), answers, scene().observation())
-                .isPresent());
-    }
 
     @Test
     void doesNotBeginOnAnInstanceThatIsLeaving() {
@@ -260,9 +225,40 @@ class RestoringTest {
         assertEquals("", refusal(scene("b").tag("restoring c2 on i-0000000a"), false), "it is finished here");
     }
 
-    // The tag.
+    // Newer data.
 
-    @Test
+@ParameterizedTest
+@CsvSource(delimiter = '|', textBlock = """
+            member 1 of c1 revision 50 | c1@50            | set the old data on this node aside
+            member 1 of c1 revision 51 | c1@50            | replaces c1 c1@50@i-0000000a
+            member 1 of c1             | c1@50            | wait for the revision of the data on this node
+            member 1 of c1 revision 51 | c0               | set the old data on this node aside
+            empty revision 51          | c1@50            | replaces c1 c1@50@i-0000000a
+            empty revision 0           | c1@50            | fenced i-0000000a replaces c1 c1@50
+            member 1 of c1 revision 51 | c1@50@i-0000000a | wait for the restore to be cancelled
+            member 1 of c1 revision 50 | c1@50@i-0000000c | wait for the restore to be cancelled
+            member 1 of c1 revision 50 | c1@50@i-0000000f | set the old data on this node aside
+            """)
+void aStoppedNodeGivesUpOnlyDataThatIsNotNewer(String data, String limit, String decided) {
+String summary = scene("b", "c").data(data).tag("restoring c2 on i-0000000b replaces c1 " + limit).decide().summary();
+assertTrue(summary.endsWith(decided), summary);
+}
+
+@Test
+void newerDataEndsTheRestoreAndBringsTheOldTagBack() {
+Scene scene = scene("b").tag("restoring c2 on i-0000000a replaces c1 c1@50@i-0000000b c0");
+assertEquals(Kind.NEWER_DATA, start(scene).kind());
+assertEquals("c1 replaces c0", Restoring.withdrawn(RESTORED, scene.observation()).orElseThrow().toString());
+}
+
+// The tag.
+
+@Test
+void aLimitThatAnEarlierVersionHasLeftIsNoCluster() {
+assertEquals("c2 replaces c1", ClusterTag.parse("c2 replaces c1 c1@50").toString());
+}
+
+@Test
     void theTagReplacesEveryClusterThatIsKnown() {
         Scene scene = scene("b").tag("c5 replaces c4").data("member 1 of c6");
         String tag = Restoring.tag(RESTORED, scene.observation(), false).toString();

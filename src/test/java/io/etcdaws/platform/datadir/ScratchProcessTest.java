@@ -1,6 +1,7 @@
 package io.etcdaws.platform.datadir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,7 +46,18 @@ class ScratchProcessTest {
         }
     }
 
-    @ParameterizedTest
+    @Test
+void aProcessThatRunsHasItsEndpointOnlyWhenItSaysSo() throws IOException {
+try (ScratchProcess etcd = failing(0, "")) {
+awaitRunning(etcd);
+assertFalse(etcd.hasItsEndpoint());
+
+Files.writeString(directory.resolve("log"), "serving client traffic insecurely");
+assertTrue(etcd.hasItsEndpoint());
+}
+}
+
+@ParameterizedTest
     @CsvSource({"bind: address already in use, 3", "unknown version, 1"})
     void givesUpWithEtcdsReason(String error, int starts) throws IOException {
         try (ScratchProcess etcd = failing(3, error)) {

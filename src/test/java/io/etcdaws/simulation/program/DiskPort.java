@@ -9,14 +9,21 @@ import io.etcdaws.model.Examination;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.Keys;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Connects one copy of the program to its machine's disk. */
 record DiskPort(Simulation world, Program program) implements PeersFile, LocalFiles {
@@ -133,6 +140,35 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 machine.fileUnwritable ? 0 : Long.MAX_VALUE,
                 hasShortLog(), stopped().flatMap(StoppedData::rolledBackFrom), trial,
                 machine.allowedAt >= machine.bootedAt);
+    }
+
+@Override public OptionalLong stoppedRevision(ClusterId cluster) {
+SimulatedInstance machine = program.machine;
+return machine.etcd != null || !world.plan.dataSeen() ? OptionalLong.empty()
+: OptionalLong.of(Stream.concat(Stream.ofNullable(machine.data), machine.setAside.stream().reduce((earlier, later) -> later).stream())
+.filter(it -> it.cluster.equals(cluster) && !it.damaged && !it.movedAway).mapToLong(it -> keysOf(it).revision()).max().orElse(0));
+}
+
+    @Override
+    public MemberSnapshot stoppedSnapshot() throws IOException {
+        DataDisk data = program.machine.data;
+        if (data == null || stopped().isEmpty() || data.damaged) {
+            throw new IOException("the database is in use, or damaged");
+        }
+        byte[] image = new DatabaseImage(keysOf(data), data.wrongValues).toBytes();
+        return new MemberSnapshot(
+                        data.cluster,
+                        data.self,
+                        data.members(),
+                        world.etcd.version.text,
+                        keysOf(data).revision(),
+                        new ByteArrayInputStream(image))
+                .timed(Optional.empty(), world.time.instant().plusMillis(program.machine.wallAhead));
+    }
+
+    private static Keys keysOf(DataDisk data) {
+        var applied = data.hasShortLog() ? data.applied : data.committed;
+        return applied == null ? Keys.EMPTY : applied.state().keys();
     }
 
     @Override

@@ -114,7 +114,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
     }
 
     Optional<LastSnapshots.Saver> lastSnapshots() {
-        return saver.map(real -> seen -> real.save(seen).whenComplete((saved, failure) -> {
+        return saver.map(real -> (seen, stopped) -> real.save(seen, stopped).whenComplete((saved, failure) -> {
             if (failure == null) {
                 world.note(program.machine.id.value(), saved);
                 world.store.hasLastSnapshot = true;

@@ -6,6 +6,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.Confirmation;
+import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -14,6 +15,8 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
@@ -26,6 +29,7 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.EtcdStream;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
@@ -249,5 +253,23 @@ abstract class SimulatedPorts
 
     RestorePorts ports() {
         return new RestorePorts(this, this, this, this, this);
+    }
+
+    @Override
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) {
+        pass(5);
+        return ids.stream()
+                .collect(Collectors.toMap(
+                        id -> id,
+                        id -> world.aws
+                                .machine(id)
+                                .map(it -> AwsModel.instance(it, Optional.empty()))
+                                .orElseGet(() -> Instance.notFound(id))));
+    }
+
+    @Override
+    public Optional<Boot> boot() {
+        return Optional.of(
+                new Boot(Long.toString(machine.bootedAt), now().minusMillis(world.time.now() - machine.bootedAt)));
     }
 }

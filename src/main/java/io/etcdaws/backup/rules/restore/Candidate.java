@@ -46,6 +46,11 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
             return new KnownMember(member.name(), member.peerUrls().get(0).host());
         }
 
+        @Override
+        public String toString() {
+            return name.isEmpty() ? address.toString() : name + " at " + address;
+        }
+
         /** An address only counts if the name says nothing, because a new instance may have got it. */
         boolean isOn(Instance instance) {
             return InstanceId.fromName(name).map(instance.id()::equals).orElseGet(() -> instance.isAt(address));

@@ -3,9 +3,11 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,8 +49,17 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
             return acceptsLoss || !confirmedInAdvance;
         }
 
+        /** Why most nodes must answer first. Without {@code --replace}, a restore that goes on still ends if their cluster serves. */
+        public Optional<String> whyNodesMayServe(Observation seen) {
+            return Restoring.whyMostAreUnclear(seen)
+                    .filter(why -> !replace && !acceptsLoss)
+                    .map(
+                            why -> why
+                                    + "; wait until they have started, and check the network between them and this node. If they hang, terminate them");
+        }
+
         /** Whether older data is what the operator wants. */
-        boolean isDeliberate() {
+        public boolean isDeliberate() {
             return named || !until.isLatest() || goesBack;
         }
     }
@@ -155,7 +167,7 @@ private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().fil
         if (chosen.kind() == Kind.DATABASE && isCorrupt(seen)) {
             lines.add(
                     "etcd has the alarm CORRUPT, so this may be the corrupt copy. To go back to the latest snapshot instead,"
-                            + " run: etcd-aws snapshot restore latest --replace");
+                            + " run: " + Advice.of(latestSnapshotAlone(), Moment.LATEST, true));
         }
         List<Instance> unread = known.unreadInstances(chosen, seen);
         if (!unread.isEmpty()) {
@@ -165,6 +177,12 @@ private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().fil
                 .ifPresent(old -> lines.add("An earlier cluster of this group has left a snapshot with more changes: "
                         + old + ". To restore it instead, run: " + commandFor(old)));
         return lines;
+    }
+
+    private String latestSnapshotAlone() {
+        return latestOf(known.candidates().stream().filter(it -> it.kind() == Kind.SNAPSHOT), Moment.LATEST, seen.tag())
+                .map(Candidate::name)
+                .orElse(Advice.LATEST);
     }
 
     /** A cluster that cannot be listed is reported as such. */
@@ -208,39 +226,65 @@ private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().fil
                 .filter(it -> it.version().revision() > chosen.version().revision()));
     }
 
-    /** Why this data must not be restored, with the way out; empty if it may. */
+    /** Why this data must not be restored; empty if it may. */
     public Optional<String> objection(Candidate chosen) {
         if (criteria.named() || criteria.acceptsLoss()) {
             return Optional.empty();
         }
-        Optional<String> why = known.whyHiddenMayBeLater(
-                        chosen, criteria.until().time(), seen.tag())
+        return known.whyHiddenMayBeLater(chosen, criteria.until().time(), seen.tag())
                 .or(() -> criteria.isDeliberate() ? Optional.empty() : loss(chosen))
                 // A cluster that serves is saved before it is replaced.
                 .or(() -> missingAfter(chosen)
                         .filter(it -> it.proven()
                                 && !(criteria.goesBack() && criteria.until().isLatest()))
                         .map(it -> it.why() + ". Check snapshot.location, and put that cluster's snapshots back"));
-        return why.map(it -> withWayOut(it, chosen));
     }
 
     /** The same for a member of its cluster that was detached, or that is missing from an answer of AWS. */
-    public Optional<String> objection(Candidate chosen, Address outside, long revision) {
+    public Optional<String> objection(Candidate chosen, Address outside, OptionalLong revision) {
         if (criteria.isDeliberate()
                 || criteria.acceptsLoss()
-                || revision <= chosen.version().revision()) {
+                || revision.orElse(Long.MAX_VALUE) <= chosen.version().revision()) {
             return Optional.empty();
         }
-        return Optional.of(withWayOut(
-                "newer data exists at " + outside + " (revision " + revision
-                        + "), but AWS lists no such instance in the group."
-                        + " If it is in the group, run this command again. Otherwise restore a snapshot of that member",
-                chosen));
+        return Optional.of(
+                (revision.isPresent()
+                                ? "newer data exists at " + outside + " (revision " + revision.getAsLong() + ")"
+                                : "newer data may exist at " + outside + ", where a member reports no revision")
+                        + ", but AWS lists no such instance in the group. If it is in the group, run this command again. Otherwise restore a snapshot of that member, or terminate it if its data is lost");
     }
 
-    private String withWayOut(String why, Candidate chosen) {
-        return why + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS + ", or run: "
-                + commandFor(chosen);
+    /**
+     * The newest data that the nodes may give up for this restore: what its plan shows. Empty if the operator has accepted a loss of unknown
+     * size, or has asked for another time or another cluster.
+     */
+    public Optional<RevisionLimit> limit(Candidate chosen) {
+        boolean givesUp = criteria.acceptsLoss()
+                || (criteria.replace() && criteria.isDeliberate())
+                || criteria.until().time().isPresent()
+                || chosen.kind() == Kind.GIVEN
+                || unfenced(chosen).findAny().isPresent();
+        List<DataVersion> shown = Stream.concat(Stream.of(chosen), known.candidates().stream())
+                .map(Candidate::version)
+                .toList();
+        return DataVersion.newestCluster(shown, seen.tag())
+                .filter(cluster -> !givesUp && chosen.version().isOf(cluster))
+                .filter(cluster -> seen.tag().stream()
+                        .allMatch(tag -> tag.names(cluster) || tag.restore().isPresent()))
+                .map(cluster -> new RevisionLimit(
+                        cluster,
+                        shown.stream()
+                                .filter(it -> it.isOf(cluster))
+                                .mapToLong(DataVersion::revision)
+                                .reduce(1, Math::max)));
+    }
+
+    /** The data to advise: this one, unless the operator wants the latest and a node has newer data. */
+    public Optional<Candidate> bestBeside(Optional<Candidate> offered) {
+        Stream<Candidate> live = known.candidates().stream()
+                .filter(it -> !it.isStored() && !criteria.isDeliberate())
+                .sorted(Comparator.comparing(it -> it.kind() == Kind.OUT_OF_REACH));
+        return Stream.concat(offered.stream(), live).reduce((best, other) -> isNewer(other, best) ? other : best);
     }
 
     /** If there is no {@link #latest} data: why that may not be the whole truth. */
@@ -263,13 +307,16 @@ private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().fil
     }
 
     /** Nodes that have given up their data for an earlier restore cannot start it any more. */
-    private Optional<String> possibleLoss(Candidate chosen) {
+    private Stream<Instance> unfenced(Candidate chosen) {
         List<InstanceId> fenced = seen.tag()
                 .flatMap(ClusterTag::restore)
                 .map(ClusterTag.PendingRestore::fenced)
                 .orElse(List.of());
-        List<Instance> unread = known.unreadInstances(chosen, seen).stream()
-                .filter(instance -> !fenced.contains(instance.id()))
+        return known.unreadInstances(chosen, seen).stream().filter(instance -> !fenced.contains(instance.id()));
+    }
+
+    private Optional<String> possibleLoss(Candidate chosen) {
+        List<Instance> unread = unfenced(chosen)
                 .filter(instance -> !criteria.replace()
                         || seen.etcdOn(instance).filter(PeerState::isQuiet).isPresent())
                 .toList();
@@ -318,16 +365,24 @@ private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().fil
         return adviceFor(data).toString();
     }
 
-    /** The command that restores exactly this data. */
+    /** The command that restores exactly this data. It accepts a loss only if it would be refused without that. */
     public Advice adviceFor(Candidate data) {
+        if (data.kind() == Kind.OUT_OF_REACH) {
+            return Advice.latestOn(new InstanceId(data.name()));
+        }
         boolean replayed = data.kind() == Kind.CHANGES;
-        return new Advice(
-                replayed ? "latest" : data.name(),
-                replayed ? momentOf(data.version()) : Moment.LATEST,
-                Optional.empty(),
+        Advice advice = replayed
+                ? Advice.of(Advice.LATEST, momentOf(data.version()), criteria.replace())
+                : Advice.of(data.name(), Moment.LATEST, criteria.replace());
+        Criteria exact = new Criteria(
+                !replayed,
+                Moment.atRevision(data.version().revision()),
+                criteria.goesBack(),
                 criteria.replace(),
-                false,
-                Optional.empty());
+                false);
+        boolean isRefused = exact.whyNodesMayServe(seen).isPresent()
+                || new DataChoice(exact, known, seen).objection(data).isPresent();
+        return isRefused ? advice.acceptingLoss() : advice;
     }
 
     /** A revision needs no proof, but a later cluster may have the same one. */

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -85,17 +84,20 @@ public record KnownData(
                 .orElse(0);
     }
 
-    /** The members of the cluster that this data belongs to, from its newest snapshot and from all that run. */
-    public List<Candidate.KnownMember> membersOf(Candidate data) {
-        List<Candidate> same = candidates.stream()
-                .filter(it -> it.version().cluster().isPresent()
-                        && it.version().cluster().equals(data.version().cluster()))
-                .toList();
+    /** The data that has the latest member lists of a cluster: its newest snapshot, and all that runs. */
+    public List<Candidate> listing(ClusterId cluster) {
+        List<Candidate> same =
+                candidates.stream().filter(it -> it.version().isOf(cluster)).toList();
         Optional<Candidate> snapshot = same.stream()
                 .filter(Candidate::isStored)
                 .max(Comparator.comparingLong(it -> it.version().revision()));
-        return Stream.of(Stream.of(data), snapshot.stream(), same.stream().filter(it -> !it.isStored()))
-                .flatMap(Function.identity())
+        return Stream.concat(snapshot.stream(), same.stream().filter(it -> !it.isStored()))
+                .toList();
+    }
+
+    /** The members of the cluster that this data belongs to, from its newest snapshot and from all that run. */
+    public List<Candidate.KnownMember> membersOf(Candidate data) {
+        return Stream.concat(Stream.of(data), data.version().cluster().map(this::listing).orElse(List.of()).stream())
                 .flatMap(it -> it.members().stream())
                 .distinct()
                 .toList();

@@ -13,13 +13,15 @@ import java.util.Set;
  *
  * @param cluster the one that served at the time
  * @param later the snapshots that were saved after the time. One with the same revision may have other users
+ * @param exact false if the revision is only that of the last snapshot before the time
  */
 public record Moment(
-        Optional<Instant> time, OptionalLong revision, Optional<ClusterId> cluster, Set<DataVersion> later) {
-    public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.empty());
+        Optional<Instant> time, OptionalLong revision, Optional<ClusterId> cluster, Set<DataVersion> later, boolean exact) {
+
+public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.empty());
 
     public Moment(Optional<Instant> time, OptionalLong revision) {
-        this(time, revision, Optional.empty(), Set.of());
+        this(time, revision, Optional.empty(), Set.of(), true);
     }
 
     public static Moment at(Instant time) {
@@ -31,8 +33,12 @@ public record Moment(
     }
 
     public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataVersion> later) {
-        return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later);
-    }
+        return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true); }
+
+/** What the plan must say if the data is not that of the time itself. */
+public Optional<String> warning() {
+return time.filter(any -> !exact).map(it -> "Its cluster has no recorded changes, so this is the last snapshot before " + it + ". It lacks the writes between the two");
+}
 
     public boolean isLatest() {
         return equals(LATEST);

@@ -29,14 +29,6 @@ public final class SnapshotLoss {
                 .reduce((later, earlier) -> earlier.plus(BETWEEN_INCIDENTS).isAfter(later) ? earlier : later);
     }
 
-    /** Why older data must not stand in for the latest; empty if somebody agrees to that. */
-    public static Optional<String> objection(
-            Candidate chosen, boolean latestIsLost, DataChoice.Criteria criteria, boolean confirmedInAdvance) {
-        return latestIsLost && !criteria.mayReplayInDoubt(confirmedInAdvance)
-                ? Optional.of("the newest files of the backup are lost. Nothing was changed. To take " + chosen
-                        + " anyway, add " + DataChoice.ACCEPT_LOSS)
-                : Optional.empty();
-    }
 
     /** The first description after a file may be its own. */
     private static boolean mayBePruned(FileVersion file, Instant end, List<Instant> saved) {

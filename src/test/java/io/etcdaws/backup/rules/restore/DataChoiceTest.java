@@ -17,6 +17,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -107,9 +109,9 @@ class DataChoiceTest {
         assertEquals(Optional.of(next), choice().latest());
         String objection = choice().objection(next).orElseThrow();
         assertTrue(objection.contains(why), objection);
-        assertTrue(
-                objection.contains("add --accept-data-loss, or run: etcd-aws snapshot restore " + next.name()),
-                objection);
+        assertEquals(
+                "etcd-aws snapshot restore " + next.name(),
+                choice().commandFor(next).split(" --", -1)[0]);
         acceptsLoss = true;
         assertRestores(next);
     }
@@ -129,7 +131,41 @@ class DataChoiceTest {
     }
 
     @Test
-    void replaceGoesBackToTheLatestSnapshotIfTheClusterServes() {
+void theAdviceForNodesThatHangCannotReplaceThemOnceTheyServe() {
+snapshot(10);
+Candidate own = withoutQuorum(1, 60);
+nodes.putAll(Map.of(2, HANGS, 3, HANGS));
+
+assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
+}
+
+@Test
+void theNodesGiveUpOnlyWhatThePlanShowsUnlessMoreIsAccepted() {
+Candidate snapshot = snapshot(10);
+withoutQuorum(1, 60);
+assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
+
+acceptsLoss = true;
+assertEquals(Optional.empty(), choice().limit(snapshot));
+}
+
+@Test
+void theAdviceIsNotOlderThanTheDataOfAnyNode() {
+Candidate snapshot = snapshot(10);
+running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
+assertEquals(Advice.latestOn(Samples.instance(2).id()), choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow()));
+
+Candidate own = withoutQuorum(1, 60);
+assertEquals(Optional.of(own), choice().bestBeside(Optional.of(snapshot)));
+}
+
+@Test
+void aMemberOutsideTheGroupThatGivesNoRevisionMayHaveNewerData() {
+Candidate snapshot = snapshot(10);
+assertTrue(choice().objection(snapshot, new Address("10.0.9.9"), OptionalLong.empty()).isPresent());
+}
+
+@Test void replaceGoesBackToTheLatestSnapshotIfTheClusterServes() {
         Candidate snapshot = snapshot(10);
         serving(60);
         replace = true;
@@ -414,10 +450,12 @@ class DataChoiceTest {
         Candidate planned = withoutQuorum(1, 60);
         Address outside = new Address("10.0.9.9");
 
-        assertEquals(Optional.empty(), choice().objection(planned, outside, 60));
-        assertTrue(choice().objection(planned, outside, 61).orElseThrow().contains("at 10.0.9.9 (revision 61)"));
+        assertEquals(Optional.empty(), choice().objection(planned, outside, OptionalLong.of(60)));
+        assertTrue(choice().objection(planned, outside, OptionalLong.of(61))
+                .orElseThrow()
+                .contains("at 10.0.9.9 (revision 61)"));
         acceptsLoss = true;
-        assertEquals(Optional.empty(), choice().objection(planned, outside, 61));
+        assertEquals(Optional.empty(), choice().objection(planned, outside, OptionalLong.of(61)));
     }
 
     @Test

@@ -18,7 +18,7 @@ class SnapshotLossTest {
     }
 
     private static FileVersion file(int written, int ended, boolean overwritten) {
-        return new FileVersion("name", "id", minute(written), Optional.of(minute(ended)), overwritten);
+        return new FileVersion("name", "id", minute(written), Optional.of(minute(ended)), overwritten, 1, "etag");
     }
 
     @ParameterizedTest

@@ -1,0 +1,87 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the members of an old cluster that exist outside the group, where they neither see a restore nor confirm it.
+ *
+ * @param members one member list of that cluster
+ * @param answers what answers at their addresses
+ * @param instances what EC2 says about those that the group does not list
+ */
+public record OutsideMembers(
+        ClusterId cluster,
+        List<Candidate.KnownMember> members,
+        Map<Address, PeerState> answers,
+        Map<InstanceId, Instance> instances,
+        Observation seen) {
+
+    /** The instances to look up in EC2. A cluster that serves has a better list, see {@link Restoring#mayBegin}. */
+    public static Set<InstanceId> toLookUp(List<Candidate.KnownMember> members, Observation seen) {
+        return members.stream()
+                .flatMap(it -> InstanceId.fromName(it.name()).stream())
+                .filter(id -> !seen.clusters().serves()
+                        && !seen.isSelf(id)
+                        && seen.group().find(id).isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    /** Those that answer, or whose instance exists: an etcd that is down can start again. */
+    public List<Candidate.KnownMember> found() {
+        return members.stream()
+                .filter(it -> answersOutside(it) || existsInSilence(it))
+                .toList();
+    }
+
+    /** Refuses if they could be a quorum. A snapshot does not say whether one of its members is a learner, so half of them may be enough. */
+    public Optional<Refuse> refusal() {
+        List<String> names =
+                found().stream().map(Candidate.KnownMember::toString).toList();
+        return !names.isEmpty() && 2 * names.size() >= members.size()
+                ? Optional.of(Restoring.outsideTheGroup(names))
+                : Optional.empty();
+    }
+
+    private boolean answersOutside(Candidate.KnownMember member) {
+        return answerOf(member)
+                        .filter(it -> it.reportedCluster().equals(Optional.of(cluster)))
+                        .filter(it -> !(member.address().isName() && servesInGroup(it)))
+                        .isPresent()
+                && seen.group().findAt(member.address()).isEmpty();
+    }
+
+    private boolean existsInSilence(Candidate.KnownMember member) {
+        return answerOf(member).flatMap(PeerState::reportedCluster).isEmpty()
+                && InstanceId.fromName(member.name())
+                        .map(instances::get)
+                        .filter(it -> !it.state().terminal() && it.state() != InstanceState.NOT_FOUND)
+                        .isPresent();
+    }
+
+    private Optional<PeerState> answerOf(Candidate.KnownMember member) {
+        return Optional.ofNullable(answers.get(member.address()));
+    }
+
+    /** A DNS name does not say which instance it is, but the member's id does. */
+    private boolean servesInGroup(PeerState state) {
+        return state instanceof PeerState.Serving member
+                && seen.peers().entrySet().stream()
+                        .filter(peer -> seen.group().findAt(peer.getKey()).isPresent())
+                        .anyMatch(peer -> peer.getValue() instanceof PeerState.Serving it
+                                && it.cluster().equals(member.cluster())
+                                && it.self().equals(member.self()));
+    }
+}

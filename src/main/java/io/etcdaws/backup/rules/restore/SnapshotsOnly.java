@@ -1,0 +1,45 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** In a cluster without recorded changes, a time means the last snapshot before it. */
+public final class SnapshotsOnly {
+
+    /** The time of a snapshot is read before its data, and is rounded down. A larger difference shows a wrong clock. */
+    private static final Duration TO_BEGIN = Duration.ofSeconds(3);
+
+    /** A snapshot that has nothing from after {@code readBy}. */
+    public record Saved(DataVersion version, Instant readBy) {
+
+        private boolean isBefore(Instant time) {
+            return !version.at().isAfter(time) && !readBy.isAfter(time.plus(TO_BEGIN));
+        }
+    }
+
+    private SnapshotsOnly() {}
+
+    /**
+     * Empty if no snapshot is that old, or if the cluster of that time has recorded changes: a gap in them is no reason to take older data.
+     *
+     * @param recordedSince when each cluster with recorded changes has saved the first of them
+     */
+    public static Optional<Moment> momentOf(Instant time, List<Saved> snapshots, Map<ClusterId, Instant> recordedSince) {
+        List<DataVersion> before = snapshots.stream().filter(it -> it.isBefore(time)).map(Saved::version).toList();
+        Set<DataVersion> later = snapshots.stream().filter(it -> !it.isBefore(time)).map(Saved::version).collect(Collectors.toSet());
+        return DataVersion.newestCluster(before, Optional.empty())
+                .filter(cluster -> !recordedSince.containsKey(cluster))
+                .flatMap(cluster -> before.stream().filter(it -> it.isOf(cluster)).max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
+                .filter(last -> recordedSince.values().stream().noneMatch(first -> first.isAfter(last.at()) && !first.isAfter(time)))
+                .map(last -> new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
+    }
+}

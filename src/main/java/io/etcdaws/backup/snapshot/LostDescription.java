@@ -1,0 +1,41 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+/** Describes a snapshot from its data file. */
+public final class LostDescription {
+
+    private LostDescription() {}
+
+    /** The data is unpacked into the scratch file for a moment, and may have that many bytes. */
+    public static Snapshot recover(Snapshots snapshots, SnapshotId id, Path scratch, long room) throws IOException {
+        StoredGroup group = snapshots.group();
+        try (InputStream data = group.store().open(group.directory() + id + Snapshots.DATA)) {
+            long size =
+                    SnapshotFile.unpack("snapshot " + id, data, scratch, room).size();
+            try (DatabaseFile database = new DatabaseFile(scratch);
+                    InputStream checksum = Files.newInputStream(scratch)) {
+                checksum.skipNBytes(size);
+                return new Snapshot(
+                        id,
+                        id.at(),
+                        database.revision(),
+                        size,
+                        HexFormat.of().formatHex(checksum.readNBytes(CheckedSnapshot.HASH_BYTES)),
+                        database.clusterVersion(),
+                        database.members().stream()
+                                .map(it -> new Snapshot.SnapshotMember(
+                                        it.name(), it.peerUrls().get(0).text()))
+                                .toList());
+            }
+        } finally {
+            Files.deleteIfExists(scratch);
+        }
+    }
+}

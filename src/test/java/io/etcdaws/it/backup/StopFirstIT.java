@@ -1,0 +1,87 @@
+package io.etcdaws.it.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.RestoringTest;
+import io.etcdaws.it.Processes;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Data counts only after its etcd has stopped: in a restore, and in a shutdown. */
+class StopFirstIT extends RestoringTest {
+
+    private static Processes.Result restoreLatest(LabNode node) {
+        return node.run("snapshot", "restore", "latest", "--yes");
+    }
+
+    @Test
+    void aMemberThatNoSnapshotNamesCancelsTheRestoreOfOlderData() {
+        LiveGroup live = withoutRecording(groupOf(1));
+        LabNode founder = live.running().get(0);
+        live.group().cloud().setDesired(2);
+        LabNode late = live.join();
+        live.awaitConverged();
+        late.etcdctl("defrag").succeeded(); // Commits the database, so that the kill loses nothing.
+        late.machine().powerOff();
+        live.terminate(founder);
+        LabNode fresh = live.join();
+        Map<String, String> tags = live.group().cloud().tags();
+
+        Processes.Running run = fresh.start("snapshot", "restore", "latest", "--yes");
+        Awaitility.await("the tag").until(() -> !run.process().isAlive() || !live.group().cloud().tags().equals(tags));
+        late.machine().boot();
+        Processes.Result refused = run.await(LabNode.LIMIT);
+
+        assertEnds(7, late.id() + " has newer data than the plan showed", refused);
+        assertEquals(tags, live.group().cloud().tags());
+        assertEquals(0, late.dataSetAside());
+        late.run(adviceIn(refused, "--yes")).succeeded();
+        assertEquals("k\nnew\n", late.etcdctl("get", "k").succeeded());
+    }
+
+    @Test
+    void detachedMembersWhoseEtcdIsDownMustEndFirst() {
+        LiveGroup live = withoutRecording(groupOf(3));
+        List<LabNode> old = live.running();
+        old.forEach(node -> node.machine().powerOff());
+        live.terminate(old.get(0));
+        old.subList(1, 3).forEach(node -> live.group().cloud().detach(node.id()));
+        live.group().cloud().setDesired(1);
+        LabNode fresh = live.join();
+
+        assertEnds(7, "could keep the old cluster running", fresh.run("snapshot", "restore", "latest", "--yes", "--replace", "--accept-data-loss"));
+        live.terminate(old.get(1));
+        assertEnds(7, "newer data may exist at " + old.get(2).address(), restoreLatest(fresh));
+        live.terminate(old.get(2));
+
+        restoreLatest(fresh).succeeded();
+        assertEquals("k\nold\n", fresh.etcdctl("get", "k").succeeded());
+    }
+
+    @Test
+    void aShutdownUnderAClientLosesNoWrite() {
+        LabGroup group = groupOf(3);
+        LiveGroup live = live(group, node -> node.with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory.resolve("store")).with("ETCD_AWS_CHANGES_INTERVAL", "off")).formed();
+        List<LabNode> old = live.running();
+        live.enableHooks();
+        Awaitility.await("writes").until(() -> live.writer().acknowledged() > 20 && !group.cloud().tags().isEmpty());
+
+        group.cloud().setDesired(0);
+        old.forEach(live::retire);
+        Awaitility.await("all hooks").until(() -> old.stream().allMatch(live::isReleased));
+        Awaitility.await("the next start of etcd").until(() -> ProgramLogs.messages(old.get(0)).anyMatch(it -> it.contains("etcd stays stopped")));
+        live.withoutInvariants();
+        old.forEach(live::terminate);
+        group.cloud().setDesired(1);
+
+        restoreLatest(live.join()).succeeded();
+        assertEquals(Set.of(), live.writer().lost());
+    }
+}
