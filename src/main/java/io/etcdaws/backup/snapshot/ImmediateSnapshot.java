@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -26,12 +26,10 @@ public final class ImmediateSnapshot {
     }
 
     /** The same for data that no longer changes. Empty if the store has a snapshot with all of it, or if it has never had a key. */
-    public static Optional<Snapshot> saveIfNewer(Snapshots snapshots, Snapshots.Origin<IOException> stopped)
+    public static Optional<Snapshot> saveIfNewer(Snapshots snapshots, List<Snapshot> ofItsCluster, Snapshots.Origin<IOException> stopped)
             throws IOException {
         try (MemberSnapshot data = stopped.open()) {
-            long saved = snapshots.catalog().revisions().entrySet().stream()
-                    .filter(it -> it.getKey().cluster().equals(data.cluster()))
-                    .mapToLong(Map.Entry::getValue)
+            long saved = ofItsCluster.stream().mapToLong(Snapshot::revision)
                     .max()
                     .orElse(1);
             return data.revision() > saved ? Optional.of(write(snapshots, stopped)) : Optional.empty();

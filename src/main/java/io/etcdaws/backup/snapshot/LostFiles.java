@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,16 +60,17 @@ final class LostFiles {
         Optional<Instant> ofSnapshots = SnapshotLoss.began(snapshotFiles, descriptions().map(FileVersion::written).toList());
         Stream<Instant> ofChanges = lostAfter(newestAt(ofSnapshots.orElse(NOW))).stream().flatMap(it -> it.ended().stream());
         Optional<Instant> since = Stream.concat(ofSnapshots.stream(), ofChanges).min(Comparator.naturalOrder());
-        return since.isEmpty() ? Optional.empty() : Optional.of(new BackupLoss(group.toString(), since.get(), reachAt(since.get()), reachAt(NOW), newestLost()));
+        return since.isEmpty() ? Optional.empty() : Optional.of(new BackupLoss(group.toString(), since.get(), reachAt(since.get()), reachAt(NOW), newest(it -> it.ended().isPresent()), newest(any -> true)));
     }
 
-    /** The newest snapshot, or the last change after it, if that is lost. */
-    private Optional<DataVersion> newestLost() throws IOException {
+    /** The newest snapshot, or the last change after it, of some of the files. */
+    private Optional<DataVersion> newest(Predicate<FileVersion> counts) throws IOException {
         Optional<FileVersion> description = descriptions().findFirst();
         Optional<Snapshot> newest = read(description);
-        Optional<ChangeFile> last = changesIn(lostAfter(newest).stream()).max(Comparator.comparingLong(ChangeFile::last));
+        List<FileVersion> changes = newest.isPresent() ? changesAfter(newest.get()) : List.of();
+Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Comparator.comparingLong(ChangeFile::last));
         return last.map(it -> new DataVersion(newest.map(base -> base.id().cluster()), it.last(), it.at()))
-                .or(() -> newest.map(Snapshot::version).filter(it -> description.flatMap(FileVersion::ended).isPresent()));
+                .or(() -> newest.map(Snapshot::version).filter(it -> description.filter(counts).isPresent()));
     }
 
     /** How far the intact files of a time lead. */

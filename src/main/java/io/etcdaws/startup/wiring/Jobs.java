@@ -1,5 +1,6 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.jobs.BackupParts;
 import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.jobs.DrillJob;
@@ -14,6 +15,7 @@ import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.ImmediateSnapshot;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.maintenance.DefragmentJob;
 import io.etcdaws.maintenance.DiskJob;
 import io.etcdaws.maintenance.LeaderJob;
@@ -30,6 +32,7 @@ import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
@@ -160,8 +163,9 @@ new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
 
     private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
         try (BackupStore own = parts.store().another()) {
-            return ImmediateSnapshot.saveIfNewer(
-                            own.snapshots(seen).from(Provenance.of(seen, agreement()), any -> new Confirmation.Unconfirmed("its etcd was stopped for a shutdown")), files::stoppedSnapshot)
+            Snapshots snapshots = own.snapshots(seen).from(Provenance.of(seen, agreement()), any -> new Confirmation.Unconfirmed("its etcd was stopped for a shutdown"));
+ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
+return ImmediateSnapshot.saveIfNewer(snapshots, new Backup(snapshots).trusted(cluster), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
                             + ") from the files of the stopped etcd")
                     .orElse("the last snapshot has all writes of the stopped etcd");

@@ -11,8 +11,9 @@ import java.util.Optional;
  * @param before how far the backup led until then
  * @param left how far its intact files lead now
  * @param newestLost the newest snapshot, or the last change after it, if that is lost
+ * @param newest the same, whether it is lost or not
  */
-public record BackupLoss(String group, Instant since, Optional<DataVersion> before, Optional<DataVersion> left, Optional<DataVersion> newestLost) {
+public record BackupLoss(String group, Instant since, Optional<DataVersion> before, Optional<DataVersion> left, Optional<DataVersion> newestLost, Optional<DataVersion> newest) {
 
     /** The purpose of a command with {@code --as-of}. */
 public static final String TO_READ = "To read the backup as it was before";
@@ -32,7 +33,7 @@ public boolean wasBetterThan(Optional<DataVersion> best) { return isNewer(before
 
     @Override
     public String toString() {
-        boolean lacksLater = isNewer(left, before) || isNewer(newestLost, before);
+        boolean lacksLater = isNewer(newest, before);
         return "Files of " + group + " were deleted or overwritten from " + since + " on"
                 + before.map(it -> ". Until then, the backup led to revision " + it.revision()).orElse("")
                 + (lacksLater ? ". It has recorded later writes, which --as-of does not read. To keep them, put the lost versions back" : "");
