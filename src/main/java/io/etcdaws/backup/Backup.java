@@ -129,17 +129,24 @@ public final class Backup {
     }
 
     /** A warning for each snapshot that has only one of its two files. */
-public List<String> incomplete() throws IOException {
-Catalog all = catalog();
-Map<SnapshotId, String> undescribed = unreadable();
-all.unreadable().forEach(it -> undescribed.remove(it.id()));
-Set<SnapshotId> withData = snapshots.dataFiles().keySet();
-return Stream.concat(
- undescribed.keySet().stream().map(id -> "Snapshot " + id + " has no description, or is still being saved. restore and export offer its data if no other leads as far"),
- all.readable().stream().filter(it -> !withData.contains(it.id())).map(it -> "Snapshot " + it.id() + " cannot be restored, because its data file is missing")).toList();
-}
+    public List<String> incomplete() throws IOException {
+        Catalog all = catalog();
+        Map<SnapshotId, String> undescribed = unreadable();
+        all.unreadable().forEach(it -> undescribed.remove(it.id()));
+        Set<SnapshotId> withData = snapshots.dataFiles().keySet();
+        return Stream.concat(
+                        undescribed.keySet().stream()
+                                .map(
+                                        id -> "Snapshot " + id
+                                                + " has no description, or is still being saved. restore and export offer its data if no other leads as far"),
+                        all.readable().stream()
+                                .filter(it -> !withData.contains(it.id()))
+                                .map(it -> "Snapshot " + it.id()
+                                        + " cannot be restored, because its data file is missing"))
+                .toList();
+    }
 
-/** The clusters whose snapshots cannot be listed, with the reason. */
+    /** The clusters whose snapshots cannot be listed, with the reason. */
     public Map<ClusterId, String> unlisted() throws IOException {
         Map<ClusterId, String> unlisted = new LinkedHashMap<>();
         catalog().unlisted().forEach((cluster, failure) -> unlisted.put(cluster, String.valueOf(failure.getMessage())));
@@ -189,8 +196,13 @@ return Stream.concat(
             throws IOException, CommandFailed {
 
         Optional<Moment> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
-try { return finder.prove(time, ofSnapshot.isPresent() ? Duration.ZERO : RevisionFinder.FOR_THE_RECORDER, progress); } catch (RevisionFinder.Unproven e) {
-if (ofSnapshot.isPresent()) { return ofSnapshot.get(); }
+        try {
+            return finder.prove(
+                    time, ofSnapshot.isPresent() ? Duration.ZERO : RevisionFinder.FOR_THE_RECORDER, progress);
+        } catch (RevisionFinder.Unproven e) {
+            if (ofSnapshot.isPresent()) {
+                return ofSnapshot.get();
+            }
             boolean tooEarly = catalog().problem().isEmpty()
                     && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
             throw new CommandFailed(
@@ -205,16 +217,22 @@ if (ofSnapshot.isPresent()) { return ofSnapshot.get(); }
     }
 
     private Optional<Moment> withoutChanges(Instant time) throws IOException {
-List<SnapshotsOnly.Saved> saved = catalog().readable().stream().filter(it -> !it.isSuspect() && !it.beforeRestore()).map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy())).toList();
-Map<ClusterId, Instant> recordedSince = new HashMap<>();
-try {
-for (ClusterId cluster : snapshots.recordedClusters()) { changesOf(cluster).first().ifPresent(file -> recordedSince.put(cluster, file.at())); }
-} catch (IOException e) { return Optional.empty(); // Changes may exist, so the time needs a proof.
-}
-return SnapshotsOnly.momentOf(time, saved, recordedSince);
-}
+        List<SnapshotsOnly.Saved> saved = catalog().readable().stream()
+                .filter(it -> !it.isSuspect() && !it.beforeRestore())
+                .map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy()))
+                .toList();
+        Map<ClusterId, Instant> recordedSince = new HashMap<>();
+        try {
+            for (ClusterId cluster : snapshots.recordedClusters()) {
+                changesOf(cluster).first().ifPresent(file -> recordedSince.put(cluster, file.at()));
+            }
+        } catch (IOException e) {
+            return Optional.empty(); // Changes may exist, so the time needs a proof.
+        }
+        return SnapshotsOnly.momentOf(time, saved, recordedSince);
+    }
 
-/** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
+    /** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
     public FetchedChanges fetchChanges(ClusterId cluster, long after, Moment until, long horizon, Path directory)
             throws IOException {
         return FetchedChanges.from(changesOf(cluster), after, until, horizon, directory);

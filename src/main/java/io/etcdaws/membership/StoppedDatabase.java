@@ -24,18 +24,27 @@ import java.util.OptionalLong;
 /** Reads the database of this node's member after its etcd has stopped, when no write can follow. */
 record StoppedDatabase(EtcdData data) {
 
-/** See {@code LocalFiles#stoppedRevision}. */
-OptionalLong revision(ClusterId cluster) {
-try {
-if (data.isInUse()) { return OptionalLong.empty(); }
-OldDatabases old = new OldDatabases(data.files().directory());
-Optional<Path> kept = old.list().stream().findFirst().filter(it -> old.clusterOf(it).equals(Optional.of(cluster)));
-long present = data.inspect().directory().cluster().equals(Optional.of(cluster)) ? readRevision(data.files().database()) : 0;
-return OptionalLong.of(Math.max(present, kept.isPresent() ? readRevision(kept.get()) : 0));
-} catch (IOException e) { return OptionalLong.empty(); }
-}
+    /** See {@code LocalFiles#stoppedRevision}. */
+    OptionalLong revision(ClusterId cluster) {
+        try {
+            if (data.isInUse()) {
+                return OptionalLong.empty();
+            }
+            OldDatabases old = new OldDatabases(data.files().directory());
+            Optional<Path> kept = old.list().stream()
+                    .findFirst()
+                    .filter(it -> old.clusterOf(it).equals(Optional.of(cluster)));
+            long present = data.inspect().directory().cluster().equals(Optional.of(cluster))
+                    ? readRevision(data.files().database())
+                    : 0;
+            return OptionalLong.of(Math.max(present, kept.isPresent() ? readRevision(kept.get()) : 0));
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
+    }
 
-    private static long readRevision(Path database) throws IOException { try (DatabaseFile file = new DatabaseFile(database)) {
+    private static long readRevision(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
             return file.revision();
         } catch (DamagedSnapshot | NoSuchFileException e) {
             return 0;

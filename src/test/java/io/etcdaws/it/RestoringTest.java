@@ -33,10 +33,12 @@ public abstract class RestoringTest extends WholeProgramTest {
         return withASnapshot(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off"));
     }
 
-/** The arguments of the command with which a refusal ends, and some more. */
-public static String[] adviceIn(Processes.Result refusal, String... more) {
-Matcher advice = Pattern.compile(".*run(?: on \\S+)?: etcd-aws (.+) \\(exit code").matcher(refusal.stderr());
-assertTrue(advice.find(), refusal::toString);
-return Stream.concat(Stream.of(advice.group(1).split(" ", -1)), Stream.of(more)).toArray(String[]::new);
-}
+    /** The arguments of the command with which a refusal ends, and some more. */
+    public static String[] adviceIn(Processes.Result refusal, String... more) {
+        Matcher advice = Pattern.compile(".*run(?: on \\S+)?: etcd-aws (.+) \\(exit code")
+                .matcher(refusal.stderr());
+        assertTrue(advice.find(), refusal::toString);
+        return Stream.concat(Stream.of(advice.group(1).split(" ", -1)), Stream.of(more))
+                .toArray(String[]::new);
+    }
 }

@@ -33,19 +33,30 @@ record AsOfAdvice(Session session) {
         T run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse;
     }
 
-<T> T around(Reading<T> reading) throws CommandFailed, IOException, CredentialsException, Misuse { return around(reading, Optional.empty()); }
+    <T> T around(Reading<T> reading) throws CommandFailed, IOException, CredentialsException, Misuse {
+        return around(reading, Optional.empty());
+    }
 
-/** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
-<T> T around(Reading<T> reading, Optional<Restore.Request> request) throws CommandFailed, IOException, CredentialsException, Misuse {
-Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
-if (time.isPresent()) { explain(time.get()); return reading.run(session); }
-try {
-T result = reading.run(session);
-findLoss().map(loss -> hint(loss, request)).ifPresent(session.terminal().errors()::println);
-return result;
-} catch (CommandFailed e) { throw withHint(e, request);
-} catch (IOException e) { throw withHint(new CommandFailed(ExitCode.of(e), FileErrors.describe(e)), request); }
-}
+    /** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
+    <T> T around(Reading<T> reading, Optional<Restore.Request> request)
+            throws CommandFailed, IOException, CredentialsException, Misuse {
+        Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
+        if (time.isPresent()) {
+            explain(time.get());
+            return reading.run(session);
+        }
+        try {
+            T result = reading.run(session);
+            findLoss()
+                    .map(loss -> hint(loss, request))
+                    .ifPresent(session.terminal().errors()::println);
+            return result;
+        } catch (CommandFailed e) {
+            throw withHint(e, request);
+        } catch (IOException e) {
+            throw withHint(new CommandFailed(ExitCode.of(e), FileErrors.describe(e)), request);
+        }
+    }
 
     private void explain(TypedTime time) throws Misuse {
         if (time.instant().isAfter(Instant.now())) {
@@ -57,16 +68,21 @@ return result;
                 + " to any command that is suggested below without it");
     }
 
-private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
-Optional<BackupLoss> loss = failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
-return loss.map(it -> request.isPresent() ? AdvisedRefusal.with(it, failure, request.get()) : new CommandFailed(failure.exitCode(), failure.getMessage() + ". " + hint(it, request))).orElse(failure);
-}
+    private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
+        Optional<BackupLoss> loss = failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
+        return loss.map(it -> request.isPresent()
+                        ? AdvisedRefusal.with(it, failure, request.get())
+                        : new CommandFailed(failure.exitCode(), failure.getMessage() + ". " + hint(it, request)))
+                .orElse(failure);
+    }
 
-private String hint(BackupLoss loss, Optional<Restore.Request> request) {
-Invocation invocation = session.invocation();
-return request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty())) ? loss.toString()
-: loss + ". " + BackupLoss.TO_READ + ", run: " + invocation.repeatedWith(invocation.arguments()) + " --as-of " + loss.since();
-}
+    private String hint(BackupLoss loss, Optional<Restore.Request> request) {
+        Invocation invocation = session.invocation();
+        return request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))
+                ? loss.toString()
+                : loss + ". " + BackupLoss.TO_READ + ", run: " + invocation.repeatedWith(invocation.arguments())
+                        + " --as-of " + loss.since();
+    }
 
     private Optional<BackupLoss> findLoss() {
         Invocation invocation = session.invocation();
@@ -80,8 +96,7 @@ return request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterTha
                         .flatMap(SnapshotLocations::parseArgument));
         Optional<Snapshots> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
         try {
-            return new LossSearch(access::store, url, own)
-                    .find();
+            return new LossSearch(access::store, url, own).find();
         } catch (IOException e) {
             log.debug("cannot list the versions of the backup", e); // Older roles may not. doctor says so.
             return Optional.empty();

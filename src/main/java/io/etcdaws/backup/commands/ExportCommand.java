@@ -63,17 +63,21 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        
+
         Path file = target(session.invocation().arguments());
         // Nobody is asked, so only the option accepts a loss.
         Restore.Request request = SourceOptions.request(session, false, true);
-try { return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request)); }
-catch (CommandFailed e) {
-String advice = String.valueOf(SourceOptions.withConfiguration(e, session.invocation()).getMessage());
-throw new CommandFailed(e.exitCode(), withoutRestores(advice, file)); }
-}
+        try {
+            return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
+        } catch (CommandFailed e) {
+            String advice = String.valueOf(
+                    SourceOptions.withConfiguration(e, session.invocation()).getMessage());
+            throw new CommandFailed(e.exitCode(), withoutRestores(advice, file));
+        }
+    }
 
-private static Plan prepare(Session session, Restore.Request request, Path file) throws CommandFailed, IOException, CredentialsException {
+    private static Plan prepare(Session session, Restore.Request request, Path file)
+            throws CommandFailed, IOException, CredentialsException {
 
         ScratchDirectory scratch = ScratchDirectory.in(file.resolveSibling(""));
         session.atEnd(scratch);

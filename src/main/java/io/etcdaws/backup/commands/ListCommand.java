@@ -52,7 +52,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         BackupAccess.Opened opened = BackupAccess.of(session).open();
         Snapshots snapshots = opened.backup().files();
         Catalog catalog = opened.backup().catalog();
-opened.backup().incomplete().forEach(session.terminal().errors()::println);
+        opened.backup().incomplete().forEach(session.terminal().errors()::println);
         List<String> lines = new ArrayList<>(
                 catalog.readable().stream().map(Snapshot::summary).toList());
         if (session.invocation().output() == OutputFormat.TEXT) {

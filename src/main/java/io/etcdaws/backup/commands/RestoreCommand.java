@@ -68,12 +68,16 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
-Restore.Request request = SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
-try { return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request)); }
-catch (CommandFailed e) { throw SourceOptions.withConfiguration(e, invocation); }
-}
+        Restore.Request request = SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
+        try {
+            return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
+        } catch (CommandFailed e) {
+            throw SourceOptions.withConfiguration(e, invocation);
+        }
+    }
 
-private static Plan prepare(Session session, Restore.Request request) throws CommandFailed, IOException, CredentialsException {
+    private static Plan prepare(Session session, Restore.Request request)
+            throws CommandFailed, IOException, CredentialsException {
         Restore.Target target = Restore.Target.toReplace(session.settings());
         Restore restore = new Restore(RestorePorts.of(session), EtcdTool.find(), target, request);
         session.atEnd(restore);
@@ -95,7 +99,9 @@ private static Plan prepare(Session session, Restore.Request request) throws Com
         try {
             ClusterId restored = plan.restore().apply(plan.steps());
             return Report.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
-        } catch (CommandFailed e) { throw SourceOptions.withConfiguration(e, session.invocation()); } finally {
+        } catch (CommandFailed e) {
+            throw SourceOptions.withConfiguration(e, session.invocation());
+        } finally {
             lastWords.withdraw();
         }
     }

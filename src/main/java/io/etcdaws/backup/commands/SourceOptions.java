@@ -69,12 +69,16 @@ final class SourceOptions {
     }
 
     /** Completes the advised command with the configuration of this one. */
-static CommandFailed withConfiguration(CommandFailed failure, Invocation invocation) {
-String option = invocation.value(Options.CONFIG).filter(file -> failure instanceof AdvisedRefusal).map(file -> " " + Options.CONFIG.name() + " " + Shell.quote(file.toString())).orElse("");
-return new CommandFailed(failure.exitCode(), failure.getMessage() + option);
-}
+    static CommandFailed withConfiguration(CommandFailed failure, Invocation invocation) {
+        String option = invocation
+                .value(Options.CONFIG)
+                .filter(file -> failure instanceof AdvisedRefusal)
+                .map(file -> " " + Options.CONFIG.name() + " " + Shell.quote(file.toString()))
+                .orElse("");
+        return new CommandFailed(failure.exitCode(), failure.getMessage() + option);
+    }
 
-private static String typed(Option<TypedTime> option, Invocation invocation) {
+    private static String typed(Option<TypedTime> option, Invocation invocation) {
         return invocation
                 .value(option)
                 .map(it -> " " + option.name() + " " + it.text())

@@ -48,8 +48,11 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
 
     private static Plan choose(Session session) throws CommandFailed, IOException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
-        if (session.invocation().argument().isEmpty()) { opened.backup().incomplete().forEach(session.terminal().errors()::println); }
-return new Plan(find(opened.backup().files(), session.invocation().argument()),
+        if (session.invocation().argument().isEmpty()) {
+            opened.backup().incomplete().forEach(session.terminal().errors()::println);
+        }
+        return new Plan(
+                find(opened.backup().files(), session.invocation().argument()),
                 opened.backup().files(),
                 opened.seen().filter(any -> !session.invocation().has(BackupAccess.AS_OF)));
     }

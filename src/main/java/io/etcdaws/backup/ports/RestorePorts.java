@@ -1,8 +1,8 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;

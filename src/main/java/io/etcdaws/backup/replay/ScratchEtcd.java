@@ -69,7 +69,10 @@ public record ScratchEtcd(HttpEtcdClient client) {
     }
 
     private void awaitServing(ScratchProcess etcd) throws IOException {
-        etcd.await(() -> etcd.hasItsEndpoint() && serves(etcd.endpoint()), TIME_TO_START, "etcd does not start with the restored data");
+        etcd.await(
+                () -> etcd.hasItsEndpoint() && serves(etcd.endpoint()),
+                TIME_TO_START,
+                "etcd does not start with the restored data");
     }
 
     /** Metrics need no login, which this etcd could not check: it does not know how the cluster signs its tokens. */

@@ -42,7 +42,11 @@ public final class AdvisedRefusal extends CommandFailed {
         Optional<AdvisedRefusal> advised = refusal instanceof AdvisedRefusal it ? Optional.of(it) : Optional.empty();
         String why = advised.map(it -> it.why).orElse(String.valueOf(refusal.getMessage())) + ". " + loss;
         if (!request.wantsLatest() || loss.wasBetterThan(advised.flatMap(it -> it.data))) {
-            return new AdvisedRefusal(refusal.exitCode(), why, BackupLoss.TO_READ, request.exactly().readingAsOf(Optional.of(loss.since())));
+            return new AdvisedRefusal(
+                    refusal.exitCode(),
+                    why,
+                    BackupLoss.TO_READ,
+                    request.exactly().readingAsOf(Optional.of(loss.since())));
         }
         return advised.<CommandFailed>map(it -> new AdvisedRefusal(it.exitCode(), why, it.purpose, it.advice, it.data))
                 .orElseGet(() -> new CommandFailed(refusal.exitCode(), why));

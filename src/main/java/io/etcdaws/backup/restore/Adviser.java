@@ -38,12 +38,13 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
                 ? new CommandFailed(code, why + UNCHANGED)
                 : new AdvisedRefusal(
                         code,
-                        why + UNCHANGED, "To restore " + offer.get().data(),
-                        offer.get().advice().readingAsOf(request.asOf()), Optional.of(offer.get().data().version()));
+                        why + UNCHANGED,
+                        "To restore " + offer.get().data(),
+                        offer.get().advice().readingAsOf(request.asOf()),
+                        Optional.of(offer.get().data().version()));
     }
 
     private record Offer(Candidate data, Advice advice) {}
-
 
     /** For data that cannot be used. */
     CommandFailed failure(Source source, IOException failure) {

@@ -80,7 +80,8 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
                     .ifPresent(why -> lines.add("Other data may exist, because etcd-aws " + why));
             return new FoundSource(chosen.source(), chosen.adviser());
         }
-        FoundSource found = planner.given(); lines.addAll(found.warnings());
+        FoundSource found = planner.given();
+        lines.addAll(found.warnings());
         if (found.source().changes().isPresent()) {
             lines.addAll(replayOf(found).check(found.source().changes().get()));
         }

@@ -10,5 +10,7 @@ record FoundSource(Source source, Adviser adviser) {
         return new FoundSource(source, new Adviser(request, Optional.empty(), Optional.empty()));
     }
 
-List<String> warnings() { return adviser.recorded().flatMap(it -> it.until().warning()).stream().toList(); }
+    List<String> warnings() {
+        return adviser.recorded().flatMap(it -> it.until().warning()).stream().toList();
+    }
 }

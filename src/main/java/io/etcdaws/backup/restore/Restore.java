@@ -102,9 +102,11 @@ public final class Restore implements Closeable {
         }
 
         /** Whether it asks for the end of a backup, and not for a snapshot or a moment. */
-public boolean wantsLatest() { return (isLatest() || location.isPresent()) && until.isLatest(); }
+        public boolean wantsLatest() {
+            return (isLatest() || location.isPresent()) && until.isLatest();
+        }
 
-/** The same command with exact times. */
+        /** The same command with exact times. */
         public Advice exactly() {
             return new Advice(source, until, asOf, replace, acceptsLoss, Optional.empty());
         }
@@ -220,7 +222,8 @@ public boolean wantsLatest() { return (isLatest() || location.isPresent()) && un
                     ExitCode.REFUSED,
                     "the same command was interrupted on this node. It meant " + begun.get() + " then, and means "
                             + request.data()
-                            + " now. Nothing was changed. Give the exact time", "To restore what it meant then",
+                            + " now. Nothing was changed. Give the exact time",
+                    "To restore what it meant then",
                     earlier);
         }
     }
@@ -384,8 +387,8 @@ public boolean wantsLatest() { return (isLatest() || location.isPresent()) && un
         } catch (CommandFailed e) {
             throw new AdvisedRefusal(
                     e.exitCode(),
-                    e.getMessage()
-                            + ". If AWS has applied the tag nevertheless, the group waits for this restore", "To finish it",
+                    e.getMessage() + ". If AWS has applied the tag nevertheless, the group waits for this restore",
+                    "To finish it",
                     request.exactly());
         }
     }
@@ -501,8 +504,8 @@ public boolean wantsLatest() { return (isLatest() || location.isPresent()) && un
         throw new AdvisedRefusal(
                 ExitCode.REFUSED,
                 "this restore was cancelled, because " + newer
-                        + " has newer data than the plan showed. To lose that data, add " + DataChoice.ACCEPT_LOSS
-                        , "To restore it, unless its cluster serves again",
+                        + " has newer data than the plan showed. To lose that data, add " + DataChoice.ACCEPT_LOSS,
+                "To restore it, unless its cluster serves again",
                 Advice.latestOn(newer));
     }
 

@@ -55,7 +55,11 @@ record RestorePlanner(
         DataChoice.Criteria criteria = request.criteria(until, goesBack);
         if (request.isLatest()) {
             inventory.addFirstChanges(until);
-inventory.backupUpTo(until).filter(any -> !seen.clusters().serves()).flatMap(it -> it.backup().absentChanges()).ifPresent(ports.operator()::warn);
+            inventory
+                    .backupUpTo(until)
+                    .filter(any -> !seen.clusters().serves())
+                    .flatMap(it -> it.backup().absentChanges())
+                    .ifPresent(ports.operator()::warn);
         }
         Optional<Source> replayed = inventory.addChanges(new DataChoice(criteria, inventory.known(), seen));
         DataChoice choice = new DataChoice(criteria, inventory.known(), seen);
@@ -107,7 +111,8 @@ inventory.backupUpTo(until).filter(any -> !seen.clusters().serves()).flatMap(it 
         if (!request.isLatest()) {
             throw new AdvisedRefusal(
                     ExitCode.REFUSED,
-                    silence.get(), "To restore although their data will be lost",
+                    silence.get(),
+                    "To restore although their data will be lost",
                     request.exactly().acceptingLoss());
         }
         Chosen chosen;
@@ -157,18 +162,27 @@ inventory.backupUpTo(until).filter(any -> !seen.clusters().serves()).flatMap(it 
                                 ports.operator()::say);
     }
 
-/** Refuses to take older data for the latest if newer files were deleted, unless the operator agrees. */
-void requireLatest(FoundSource chosen, Optional<Observation> seen) throws CommandFailed {
-Candidate data = chosen.source().reached();
-if (!request.wantsLatest() || request.asOf().isPresent() || request.criteria(Moment.LATEST, false).mayReplayInDoubt(request.confirmed())) { return; }
-try {
-Optional<BackupLoss> loss = new LossSearch(ports.stores()::store, request.location(), seen.flatMap(ports.stores()::snapshots)).find().filter(it -> it.isBeyond(data.version()));
-if (loss.isPresent()) { throw chosen.adviser().objection("the newest files of the backup are lost", data); }
-} catch (IOException e) {
-// Roles of earlier releases may not list versions, and a restore must work with them, too.
-ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
-}
-}
+    /** Refuses to take older data for the latest if newer files were deleted, unless the operator agrees. */
+    void requireLatest(FoundSource chosen, Optional<Observation> seen) throws CommandFailed {
+        Candidate data = chosen.source().reached();
+        if (!request.wantsLatest()
+                || request.asOf().isPresent()
+                || request.criteria(Moment.LATEST, false).mayReplayInDoubt(request.confirmed())) {
+            return;
+        }
+        try {
+            Optional<BackupLoss> loss = new LossSearch(
+                            ports.stores()::store, request.location(), seen.flatMap(ports.stores()::snapshots))
+                    .find()
+                    .filter(it -> it.isBeyond(data.version()));
+            if (loss.isPresent()) {
+                throw chosen.adviser().objection("the newest files of the backup are lost", data);
+            }
+        } catch (IOException e) {
+            // Roles of earlier releases may not list versions, and a restore must work with them, too.
+            ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
+        }
+    }
 
     private static void refuse(Optional<String> why) throws CommandFailed {
         if (why.isPresent()) {

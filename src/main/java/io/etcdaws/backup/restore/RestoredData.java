@@ -142,7 +142,9 @@ final class RestoredData {
         return clusterOf(directory.resolve(WORK).resolve("data/member").resolve(DATABASE));
     }
 
-Optional<ClusterId> clusterOf(Path database) { return new OldDatabases(directory).clusterOf(database); }
+    Optional<ClusterId> clusterOf(Path database) {
+        return new OldDatabases(directory).clusterOf(database);
+    }
 
     /** Where a snapshot of the replaced cluster is kept if there is no other place. */
     Path replacedFile(Instant now) {
@@ -154,7 +156,9 @@ Optional<ClusterId> clusterOf(Path database) { return new OldDatabases(directory
         return directory.resolve("member").resolve(DATABASE);
     }
 
-List<Path> oldDatabases() throws IOException { return new OldDatabases(directory).list(); }
+    List<Path> oldDatabases() throws IOException {
+        return new OldDatabases(directory).list();
+    }
 
     /** Whether an etcd runs with the present data. */
     boolean isInUse() throws IOException {

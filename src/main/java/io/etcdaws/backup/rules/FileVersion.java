@@ -13,28 +13,32 @@ import java.util.function.BiPredicate;
  * @param ended when it was deleted or overwritten; empty if it is the present one
  * @param etag S3 may give the same content another one, for example under another encryption key
  */
-public record FileVersion(String name, String id, Instant written, Optional<Instant> ended, boolean overwritten, long size, String etag) {
+public record FileVersion(
+        String name, String id, Instant written, Optional<Instant> ended, boolean overwritten, long size, String etag) {
 
-/**
- * What became of the contents that etcd-aws has written to one name. It overwrites nothing, so each lasts until its last unchanged copy
- * ends, and other content that replaces it does not count.
- *
- * @param versions the oldest first
- */
-public static List<FileVersion> originals(List<FileVersion> versions, BiPredicate<FileVersion, FileVersion> sameContent) {
-List<FileVersion> originals = new ArrayList<>();
-int from = 0;
-while (from < versions.size()) {
-FileVersion first = versions.get(from);
-int to = versions.size() - 1;
-while (to > from && !sameContent.test(first, versions.get(to))) { to--; }
-FileVersion last = versions.get(to);
-originals.add(new FileVersion(last.name, last.id, first.written, last.ended, last.overwritten, last.size, last.etag));
-from = last.overwritten ? versions.size() : to + 1;
-}
-return originals;
-}
-
+    /**
+     * What became of the contents that etcd-aws has written to one name. It overwrites nothing, so each lasts until its last unchanged copy
+     * ends, and other content that replaces it does not count.
+     *
+     * @param versions the oldest first
+     */
+    public static List<FileVersion> originals(
+            List<FileVersion> versions, BiPredicate<FileVersion, FileVersion> sameContent) {
+        List<FileVersion> originals = new ArrayList<>();
+        int from = 0;
+        while (from < versions.size()) {
+            FileVersion first = versions.get(from);
+            int to = versions.size() - 1;
+            while (to > from && !sameContent.test(first, versions.get(to))) {
+                to--;
+            }
+            FileVersion last = versions.get(to);
+            originals.add(new FileVersion(
+                    last.name, last.id, first.written, last.ended, last.overwritten, last.size, last.etag));
+            from = last.overwritten ? versions.size() : to + 1;
+        }
+        return originals;
+    }
 
     /** Whether the file had it when that second began. Nothing that happened in the second counts. */
     public boolean existedAt(Instant time) {

@@ -26,12 +26,12 @@ public final class ImmediateSnapshot {
     }
 
     /** The same for data that no longer changes. Empty if the store has a snapshot with all of it, or if it has never had a key. */
-    public static Optional<Snapshot> saveIfNewer(Snapshots snapshots, List<Snapshot> ofItsCluster, Snapshots.Origin<IOException> stopped)
+    public static Optional<Snapshot> saveIfNewer(
+            Snapshots snapshots, List<Snapshot> ofItsCluster, Snapshots.Origin<IOException> stopped)
             throws IOException {
         try (MemberSnapshot data = stopped.open()) {
-            long saved = ofItsCluster.stream().mapToLong(Snapshot::revision)
-                    .max()
-                    .orElse(1);
+            long saved =
+                    ofItsCluster.stream().mapToLong(Snapshot::revision).max().orElse(1);
             return data.revision() > saved ? Optional.of(write(snapshots, stopped)) : Optional.empty();
         }
     }

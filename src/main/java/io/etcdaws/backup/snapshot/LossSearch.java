@@ -17,10 +17,6 @@ public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url,
     /** A store that hangs must not delay a restore. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-
-
-
-
     public Optional<BackupLoss> find() throws IOException {
         if (url.map(stores)
                 .or(() -> own.map(it -> it.group().store()))
@@ -33,7 +29,8 @@ public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url,
             for (StoredGroup group : url.isPresent()
                     ? groupsAt(url.get())
                     : List.of(own.orElseThrow().group())) {
-                Optional<BackupLoss> answer = new LostFiles(group, group.store().versions().orElseThrow()).find();
+                Optional<BackupLoss> answer =
+                        new LostFiles(group, group.store().versions().orElseThrow()).find();
                 if (answer.isPresent()) {
                     return answer;
                 }

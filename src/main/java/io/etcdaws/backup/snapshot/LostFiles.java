@@ -45,7 +45,10 @@ final class LostFiles {
                 list(group.directory() + cluster + "/", "", files);
             }
         }
-        this.snapshotFiles = versions.originals(files.stream().filter(it -> idOf(it).isPresent() && (isDescription(it) || it.name().endsWith(Snapshots.DATA))).toList());
+        this.snapshotFiles = versions.originals(files.stream()
+                .filter(it ->
+                        idOf(it).isPresent() && (isDescription(it) || it.name().endsWith(Snapshots.DATA)))
+                .toList());
     }
 
     private void list(String directory, String after, List<FileVersion> files) throws IOException {
@@ -57,10 +60,20 @@ final class LostFiles {
 
     /** Empty if files were only pruned, or uploaded again unchanged. */
     Optional<BackupLoss> find() throws IOException {
-        Optional<Instant> ofSnapshots = SnapshotLoss.began(snapshotFiles, descriptions().map(FileVersion::written).toList());
-        Stream<Instant> ofChanges = lostAfter(newestAt(ofSnapshots.orElse(NOW))).stream().flatMap(it -> it.ended().stream());
+        Optional<Instant> ofSnapshots = SnapshotLoss.began(
+                snapshotFiles, descriptions().map(FileVersion::written).toList());
+        Stream<Instant> ofChanges =
+                lostAfter(newestAt(ofSnapshots.orElse(NOW))).stream().flatMap(it -> it.ended().stream());
         Optional<Instant> since = Stream.concat(ofSnapshots.stream(), ofChanges).min(Comparator.naturalOrder());
-        return since.isEmpty() ? Optional.empty() : Optional.of(new BackupLoss(group.toString(), since.get(), reachAt(since.get()), reachAt(NOW), newest(it -> it.ended().isPresent()), newest(any -> true)));
+        return since.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new BackupLoss(
+                        group.toString(),
+                        since.get(),
+                        reachAt(since.get()),
+                        reachAt(NOW),
+                        newest(it -> it.ended().isPresent()),
+                        newest(any -> true)));
     }
 
     /** The newest snapshot, or the last change after it, of some of the files. */
@@ -68,9 +81,11 @@ final class LostFiles {
         Optional<FileVersion> description = descriptions().findFirst();
         Optional<Snapshot> newest = read(description);
         List<FileVersion> changes = newest.isPresent() ? changesAfter(newest.get()) : List.of();
-Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Comparator.comparingLong(ChangeFile::last));
+        Optional<ChangeFile> last =
+                changesIn(changes.stream().filter(counts)).max(Comparator.comparingLong(ChangeFile::last));
         return last.map(it -> new DataVersion(newest.map(base -> base.id().cluster()), it.last(), it.at()))
-                .or(() -> newest.map(Snapshot::version).filter(it -> description.filter(counts).isPresent()));
+                .or(() -> newest.map(Snapshot::version)
+                        .filter(it -> description.filter(counts).isPresent()));
     }
 
     /** How far the intact files of a time lead. */
@@ -80,7 +95,8 @@ Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Compa
             return Optional.empty();
         }
         DataVersion reach = base.get().version();
-        for (ChangeFile file : changesIn(changesAfter(base.get()).stream().filter(it -> it.existedAt(time))).toList()) {
+        for (ChangeFile file : changesIn(changesAfter(base.get()).stream().filter(it -> it.existedAt(time)))
+                .toList()) {
             if (file.continues(reach.revision())) {
                 reach = new DataVersion(reach.cluster(), file.last(), file.at());
             }
@@ -89,20 +105,30 @@ Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Compa
     }
 
     private Optional<Snapshot> newestAt(Instant time) throws IOException {
-        Set<SnapshotId> withData = snapshotFiles.stream().filter(it -> !isDescription(it) && it.existedAt(time)).flatMap(it -> idOf(it).stream()).collect(Collectors.toSet());
-        return read(descriptions().filter(it -> it.existedAt(time) && withData.contains(idOf(it).orElseThrow())).findFirst());
+        Set<SnapshotId> withData = snapshotFiles.stream()
+                .filter(it -> !isDescription(it) && it.existedAt(time))
+                .flatMap(it -> idOf(it).stream())
+                .collect(Collectors.toSet());
+        return read(descriptions()
+                .filter(it -> it.existedAt(time) && withData.contains(idOf(it).orElseThrow()))
+                .findFirst());
     }
 
     /** The changes after the newest snapshot are never pruned. Their names are only kept if one of them has ended. */
     private List<FileVersion> lostAfter(Optional<Snapshot> newest) throws IOException {
         AtomicBoolean ended = new AtomicBoolean();
         if (newest.isPresent()) {
-            versions.visit(changesOf(newest.get()), ChangeFile.after(newest.get().revision()), it -> {
-                ended.set(it.ended().isPresent());
-                return !ended.get();
-            });
+            versions.visit(
+                    changesOf(newest.get()), ChangeFile.after(newest.get().revision()), it -> {
+                        ended.set(it.ended().isPresent());
+                        return !ended.get();
+                    });
         }
-        return ended.get() ? changesAfter(newest.orElseThrow()).stream().filter(it -> it.ended().isPresent()).toList() : List.of();
+        return ended.get()
+                ? changesAfter(newest.orElseThrow()).stream()
+                        .filter(it -> it.ended().isPresent())
+                        .toList()
+                : List.of();
     }
 
     private List<FileVersion> changesAfter(Snapshot snapshot) throws IOException {
@@ -121,7 +147,8 @@ Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Compa
     }
 
     private static Stream<ChangeFile> changesIn(Stream<FileVersion> files) {
-        return files.flatMap(it -> ChangeFile.parse(it.name().substring(it.name().lastIndexOf('/') + 1)).stream());
+        return files.flatMap(it ->
+                ChangeFile.parse(it.name().substring(it.name().lastIndexOf('/') + 1)).stream());
     }
 
     private Optional<Snapshot> read(Optional<FileVersion> description) throws IOException {
@@ -129,7 +156,9 @@ Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Compa
             return Optional.empty();
         }
         try (InputStream file = versions.open(description.get())) {
-            return Optional.of(Snapshot.parse(idOf(description.get()).orElseThrow(), new String(file.readNBytes(Snapshots.LARGEST_DESCRIPTION_BYTES), StandardCharsets.UTF_8)));
+            return Optional.of(Snapshot.parse(
+                    idOf(description.get()).orElseThrow(),
+                    new String(file.readNBytes(Snapshots.LARGEST_DESCRIPTION_BYTES), StandardCharsets.UTF_8)));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // The catalog reports it.
         }
@@ -137,7 +166,11 @@ Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Compa
 
     /** The newest first. */
     private Stream<FileVersion> descriptions() {
-        return snapshotFiles.stream().filter(LostFiles::isDescription).sorted(Comparator.comparing(FileVersion::written).thenComparing(FileVersion::name).reversed());
+        return snapshotFiles.stream()
+                .filter(LostFiles::isDescription)
+                .sorted(Comparator.comparing(FileVersion::written)
+                        .thenComparing(FileVersion::name)
+                        .reversed());
     }
 
     private static boolean isDescription(FileVersion file) {
@@ -145,6 +178,7 @@ Optional<ChangeFile> last = changesIn(changes.stream().filter(counts)).max(Compa
     }
 
     private Optional<SnapshotId> idOf(FileVersion file) {
-        return SnapshotId.parse(file.name().substring(group.directory().length()).split("\\.", 2)[0]);
+        return SnapshotId.parse(
+                file.name().substring(group.directory().length()).split("\\.", 2)[0]);
     }
 }

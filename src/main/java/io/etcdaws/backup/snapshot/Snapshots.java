@@ -183,7 +183,7 @@ public final class Snapshots {
         List<String> names = store.list(prefix);
         Set<SnapshotId> marked = marks.in(names);
         Set<SnapshotId> withData = ids(names, DATA::equals).collect(Collectors.toSet());
-return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
+        return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
     }
 
     /** The snapshot of this name, unless it cannot be read or is suspect. */

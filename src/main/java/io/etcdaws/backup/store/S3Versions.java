@@ -30,10 +30,10 @@ public final class S3Versions {
 
     private static final String LIST = "s3:ListBucketVersions";
 
-/** The reader of a file checks the rest against its checksum. */
-private static final int COMPARED_BYTES = 64 * 1024;
+    /** The reader of a file checks the rest against its checksum. */
+    private static final int COMPARED_BYTES = 64 * 1024;
 
-private static final int COMPARED_AT_ONCE = 16;
+    private static final int COMPARED_AT_ONCE = 16;
 
     /** A version, or without an id the marker of a deletion. */
     private record Entry(String key, Optional<String> id, Instant at, boolean latest, long size, String etag) {}
@@ -78,42 +78,69 @@ private static final int COMPARED_AT_ONCE = 16;
         } while (Boolean.TRUE.equals(page.isTruncated()));
     }
 
-    public InputStream open(FileVersion version) throws IOException { return store.open(version.name(), version.id()); }
+    public InputStream open(FileVersion version) throws IOException {
+        return store.open(version.name(), version.id());
+    }
 
-/** Applies {@link FileVersion#originals} to what {@link #visit} has passed on. */
-public List<FileVersion> originals(List<FileVersion> listed) throws IOException {
-Map<String, List<FileVersion>> byName = new LinkedHashMap<>();
-listed.forEach(it -> byName.computeIfAbsent(it.name(), name -> new ArrayList<>()).add(0, it));
-Map<FileVersion, String> heads = hashHeads(byName.values().stream()
- .flatMap(same -> same.stream().filter(it -> it.size() > 0 && same.stream().anyMatch(other -> other.size() == it.size() && !other.etag().equals(it.etag())))).toList());
-BiPredicate<FileVersion, FileVersion> sameContent = (one, other) -> one.size() == other.size() && Objects.equals(heads.get(one), heads.get(other));
-return byName.values().stream().flatMap(it -> FileVersion.originals(it, sameContent).stream()).toList();
-}
+    /** Applies {@link FileVersion#originals} to what {@link #visit} has passed on. */
+    public List<FileVersion> originals(List<FileVersion> listed) throws IOException {
+        Map<String, List<FileVersion>> byName = new LinkedHashMap<>();
+        listed.forEach(it ->
+                byName.computeIfAbsent(it.name(), name -> new ArrayList<>()).add(0, it));
+        Map<FileVersion, String> heads = hashHeads(byName.values().stream()
+                .flatMap(same -> same.stream()
+                        .filter(it -> it.size() > 0
+                                && same.stream()
+                                        .anyMatch(other -> other.size() == it.size()
+                                                && !other.etag().equals(it.etag()))))
+                .toList());
+        BiPredicate<FileVersion, FileVersion> sameContent =
+                (one, other) -> one.size() == other.size() && Objects.equals(heads.get(one), heads.get(other));
+        return byName.values().stream()
+                .flatMap(it -> FileVersion.originals(it, sameContent).stream())
+                .toList();
+    }
 
-private Map<FileVersion, String> hashHeads(List<FileVersion> files) throws IOException {
-Map<FileVersion, String> hashes = new HashMap<>();
-for (int from = 0; from < files.size(); from += COMPARED_AT_ONCE) {
-List<S3Bucket.Call<String>> calls = files.stream().skip(from).limit(COMPARED_AT_ONCE).map(this::hashHead).toList();
-for (int i = 0; i < calls.size(); i++) { hashes.put(files.get(from + i), calls.get(i).await()); }
-}
-return hashes;
-}
+    private Map<FileVersion, String> hashHeads(List<FileVersion> files) throws IOException {
+        Map<FileVersion, String> hashes = new HashMap<>();
+        for (int from = 0; from < files.size(); from += COMPARED_AT_ONCE) {
+            List<S3Bucket.Call<String>> calls = files.stream()
+                    .skip(from)
+                    .limit(COMPARED_AT_ONCE)
+                    .map(this::hashHead)
+                    .toList();
+            for (int i = 0; i < calls.size(); i++) {
+                hashes.put(files.get(from + i), calls.get(i).await());
+            }
+        }
+        return hashes;
+    }
 
-private S3Bucket.Call<String> hashHead(FileVersion file) {
-return bucket.start("s3:GetObjectVersion", s3 -> s3.getObject(it -> it.bucket(bucket.name()).key(prefix + file.name()).versionId(file.id()).range("bytes=0-" + (Math.min(file.size(), COMPARED_BYTES) - 1)),
- AsyncResponseTransformer.<GetObjectResponse>toPublisher()).thenCompose(answer -> {
- MessageDigest digest = SnapshotStore.sha256Digest();
- return answer.subscribe(digest::update).thenApply(end -> HexFormat.of().formatHex(digest.digest()));
- }));
-}
+    private S3Bucket.Call<String> hashHead(FileVersion file) {
+        return bucket.start(
+                "s3:GetObjectVersion",
+                s3 -> s3.getObject(
+                                it -> it.bucket(bucket.name())
+                                        .key(prefix + file.name())
+                                        .versionId(file.id())
+                                        .range("bytes=0-" + (Math.min(file.size(), COMPARED_BYTES) - 1)),
+                                AsyncResponseTransformer.<GetObjectResponse>toPublisher())
+                        .thenCompose(answer -> {
+                            MessageDigest digest = SnapshotStore.sha256Digest();
+                            return answer.subscribe(digest::update)
+                                    .thenApply(end -> HexFormat.of().formatHex(digest.digest()));
+                        }));
+    }
 
-private FileVersion version(Entry entry, Optional<Entry> newer) {
+    private FileVersion version(Entry entry, Optional<Entry> newer) {
         return new FileVersion(
                 entry.key().substring(prefix.length()),
                 entry.id().orElseThrow(),
                 entry.at().truncatedTo(ChronoUnit.SECONDS),
                 newer.map(it -> it.at().truncatedTo(ChronoUnit.SECONDS)),
-                newer.flatMap(Entry::id).isPresent(), entry.size(), entry.etag());
+                newer.flatMap(Entry::id).isPresent(),
+                entry.size(),
+                entry.etag());
     }
 
     /** In S3's order, which the SDK splits into two lists: by name, and the newest first. */
@@ -123,11 +150,19 @@ private FileVersion version(Entry entry, Optional<Entry> newer) {
                         page.versions().stream()
                                 .map(it -> new Entry(
                                         it.key(),
-                                        Optional.of(it.versionId()), it.lastModified(), Boolean.TRUE.equals(it.isLatest()), Objects.requireNonNullElse(it.size(), 0L), Objects.requireNonNullElse(it.eTag(), it.versionId()))),
+                                        Optional.of(it.versionId()),
+                                        it.lastModified(),
+                                        Boolean.TRUE.equals(it.isLatest()),
+                                        Objects.requireNonNullElse(it.size(), 0L),
+                                        Objects.requireNonNullElse(it.eTag(), it.versionId()))),
                         page.deleteMarkers().stream()
                                 .map(it -> new Entry(
                                         it.key(),
-                                        Optional.empty(), it.lastModified(), Boolean.TRUE.equals(it.isLatest()), 0, "")))
+                                        Optional.empty(),
+                                        it.lastModified(),
+                                        Boolean.TRUE.equals(it.isLatest()),
+                                        0,
+                                        "")))
                 .sorted(Comparator.comparing(Entry::key)
                         .thenComparing(Comparator.comparing(Entry::at)
                                 .thenComparing(Entry::latest)

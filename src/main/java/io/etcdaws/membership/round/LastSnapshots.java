@@ -89,7 +89,8 @@ public final class LastSnapshots {
             files.allowStart();
             files.endEtcd();
         }
-        return files.stoppedRevision(seen.dataDirectory().cluster().orElseThrow()).isPresent();
+        return files.stoppedRevision(seen.dataDirectory().cluster().orElseThrow())
+                .isPresent();
     }
 
     Behavior<Command> onEnded(LastSnapshotEnded ended) {

@@ -111,7 +111,7 @@ public interface LocalFiles {
      * The highest revision of a cluster in the database, and in the one that was set aside last, as for a restore that failed. It is 0 if they
      * are missing or damaged, and empty if an etcd runs or they cannot be read.
      */
-OptionalLong stoppedRevision(ClusterId cluster);
+    OptionalLong stoppedRevision(ClusterId cluster);
 
     /** Reads the database as a snapshot. The stream fails if an etcd uses the database meanwhile. */
     MemberSnapshot stoppedSnapshot() throws IOException;

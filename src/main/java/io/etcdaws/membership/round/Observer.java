@@ -132,7 +132,10 @@ public final class Observer {
         LocalFiles files = run.services().files();
         Optional<RevisionLimit> limit = draft.group().clusterTag().flatMap(ClusterTag::limit);
         return run.await(
-                run.onDisk(() -> limit.isPresent() ? files.read().atRevision(files.stoppedRevision(limit.get().cluster())) : files.read()),
+                run.onDisk(() -> limit.isPresent()
+                        ? files.read()
+                                .atRevision(files.stoppedRevision(limit.get().cluster()))
+                        : files.read()),
                 FilesRead::new);
     }
 }

@@ -121,12 +121,15 @@ public final class Restoring {
     private static Optional<Decision> keepNewerData(ClusterTag tag, Observation observation, Policy policy) {
         DataDirectory data = observation.dataDirectory();
         RevisionLimit limit = tag.limit().orElse(null);
-if (limit == null || data.isUnknown() || (data.isEmpty() && data.revision().orElse(0) == 0)) {
+        if (limit == null
+                || data.isUnknown()
+                || (data.isEmpty() && data.revision().orElse(0) == 0)) {
             return Optional.empty();
         }
         InstanceId restores = tag.restore().orElseThrow().on();
         Optional<InstanceId> newer = newerDataOn(tag, observation);
-        if (newer.isPresent()) { String fix = "run etcd-aws snapshot restore "
+        if (newer.isPresent()) {
+            String fix = "run etcd-aws snapshot restore "
                     + (observation.group().mayReturn(restores)
                             ? "again on " + restores + " if it was interrupted"
                             : "latest on " + newer.get());

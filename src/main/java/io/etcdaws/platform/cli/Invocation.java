@@ -67,9 +67,14 @@ public record Invocation(Command command, List<Given> given, List<String> argume
                         .collect(Collectors.joining());
     }
 
-/** A relative time would mean a later one when the suggestion is run. */
-private String exactly(Given typed) {
-return command.usage().options().stream().filter(it -> it.name().equals(typed.name())).findFirst()
-.map(it -> it.parser().apply(typed.value()) instanceof TypedTime time ? time.instant().toString() : typed.value()).orElse(typed.value());
-}
+    /** A relative time would mean a later one when the suggestion is run. */
+    private String exactly(Given typed) {
+        return command.usage().options().stream()
+                .filter(it -> it.name().equals(typed.name()))
+                .findFirst()
+                .map(it -> it.parser().apply(typed.value()) instanceof TypedTime time
+                        ? time.instant().toString()
+                        : typed.value())
+                .orElse(typed.value());
+    }
 }

@@ -26,10 +26,12 @@ public record OldDatabases(Path directory) {
         }
     }
 
-
     /** The cluster that a member's database belongs to, as the write-ahead log beside it says. */
     public Optional<ClusterId> clusterOf(Path database) {
         Path log = database.resolveSibling("../wal").normalize();
-        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.of(log)).inspect().directory().cluster();
+        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.of(log))
+                .inspect()
+                .directory()
+                .cluster();
     }
 }

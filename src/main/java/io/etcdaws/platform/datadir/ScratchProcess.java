@@ -180,11 +180,15 @@ public final class ScratchProcess implements AutoCloseable {
     }
 
     /** Whether this etcd says that it serves on its endpoint. Until then, an answer there may come from another process. */
-public boolean hasItsEndpoint() {
-try { return EtcdData.contains(log, "serving client traffic"); } catch (IOException e) { return false; }
-}
+    public boolean hasItsEndpoint() {
+        try {
+            return EtcdData.contains(log, "serving client traffic");
+        } catch (IOException e) {
+            return false;
+        }
+    }
 
-public boolean runs() {
+    public boolean runs() {
         return started.etcd().process().isAlive();
     }
 

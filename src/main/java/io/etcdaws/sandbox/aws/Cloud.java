@@ -137,9 +137,11 @@ public final class Cloud {
     }
 
     /** Takes an instance out of the group, and leaves it running. */
-public synchronized void detach(String id) { move(known(id), "", known(id).state()); }
+    public synchronized void detach(String id) {
+        move(known(id), "", known(id).state());
+    }
 
-/** Terminates an instance with its lifecycle hook. */
+    /** Terminates an instance with its lifecycle hook. */
     public synchronized void retire(String id) {
         CloudInstance instance = known(id);
         if (!instance.counts()) {

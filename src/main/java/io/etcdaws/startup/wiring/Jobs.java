@@ -72,7 +72,8 @@ public final class Jobs implements RoundListener {
             BackupStore store,
             Drill drill,
             OwnDisk disk,
-            WitnessStore witnesses, EntryStore entries,
+            WitnessStore witnesses,
+            EntryStore entries,
             MonotonicClock clock,
             OpenConditions conditions,
             Jobs.Reports reports)
@@ -88,7 +89,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
             new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
-new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
+            new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
             new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
             new Entry<>("leader", it -> new LeaderJob(it, it.reports())));
@@ -163,9 +164,13 @@ new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
 
     private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
         try (BackupStore own = parts.store().another()) {
-            Snapshots snapshots = own.snapshots(seen).from(Provenance.of(seen, agreement()), any -> new Confirmation.Unconfirmed("its etcd was stopped for a shutdown"));
-ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
-return ImmediateSnapshot.saveIfNewer(snapshots, new Backup(snapshots).trusted(cluster), files::stoppedSnapshot)
+            Snapshots snapshots = own.snapshots(seen)
+                    .from(
+                            Provenance.of(seen, agreement()),
+                            any -> new Confirmation.Unconfirmed("its etcd was stopped for a shutdown"));
+            ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
+            return ImmediateSnapshot.saveIfNewer(
+                            snapshots, new Backup(snapshots).trusted(cluster), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
                             + ") from the files of the stopped etcd")
                     .orElse("the last snapshot has all writes of the stopped etcd");

@@ -82,7 +82,7 @@ final class FakePorts
     boolean etcdServes = true;
     boolean unitRuns = true;
     boolean killedAfterTagging;
-boolean losesAnswerOfTag;
+    boolean losesAnswerOfTag;
 
     FakePorts(Path data) {
         this.data = data;
@@ -142,8 +142,10 @@ boolean losesAnswerOfTag;
             throw new CommandFailed(ExitCode.AWS, "cannot write the group's tag: not allowed");
         }
         tag = written.toString();
-        if (losesAnswerOfTag && written.restore().isPresent()) { throw new CommandFailed(ExitCode.AWS, "no answer"); }
-if (killedAfterTagging && written.restore().isPresent()) {
+        if (losesAnswerOfTag && written.restore().isPresent()) {
+            throw new CommandFailed(ExitCode.AWS, "no answer");
+        }
+        if (killedAfterTagging && written.restore().isPresent()) {
             throw new Killed();
         }
     }

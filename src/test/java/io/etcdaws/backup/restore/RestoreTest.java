@@ -76,7 +76,7 @@ class RestoreTest {
 
     private boolean replace;
     private Moment until = Moment.LATEST;
-private String typedTimes = "";
+    private String typedTimes = "";
 
     /** No etcd runs on the other node, which may have data. */
     private boolean acceptsLoss = true;
@@ -115,7 +115,9 @@ private String typedTimes = "";
                 Optional.empty(),
                 replace,
                 acceptsLoss,
-                true, TIMEOUT, typedTimes);
+                true,
+                TIMEOUT,
+                typedTimes);
         try (Restore restore = new Restore(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
@@ -288,73 +290,78 @@ private String typedTimes = "";
     }
 
     @Test
-void withSnapshotsOnlyATimeMeansTheLastOneBeforeIt() throws Exception {
-SnapshotId before = store("etcd", "c1/2026-01-01T000000Z", 8);
-store("etcd", "c1/2026-01-02T000000Z", 20);
-until = Moment.at(before.at().plusSeconds(3600));
+    void withSnapshotsOnlyATimeMeansTheLastOneBeforeIt() throws Exception {
+        SnapshotId before = store("etcd", "c1/2026-01-01T000000Z", 8);
+        store("etcd", "c1/2026-01-02T000000Z", 20);
+        until = Moment.at(before.at().plusSeconds(3600));
 
-restore("latest", true);
-assertTrue(fake.said.contains("Data to restore: " + before + " (revision 8"), fake.said);
-assertTrue(fake.said.contains("this is the last snapshot before 2026-01-01T01:00:00Z"), fake.said);
+        restore("latest", true);
+        assertTrue(fake.said.contains("Data to restore: " + before + " (revision 8"), fake.said);
+        assertTrue(fake.said.contains("this is the last snapshot before 2026-01-01T01:00:00Z"), fake.said);
 
-byte[] changes = FetchedChangesTest.content(15, 16);
-fake.snapshots.orElseThrow().changesOf(before.cluster()).write(new ChangeFile(15, 16, before.at().plusSeconds(7200), 0, false), file -> file.write(changes));
-assertRefused("cannot prove which revision", "latest");
-}
+        byte[] changes = FetchedChangesTest.content(15, 16);
+        fake.snapshots
+                .orElseThrow()
+                .changesOf(before.cluster())
+                .write(new ChangeFile(15, 16, before.at().plusSeconds(7200), 0, false), file -> file.write(changes));
+        assertRefused("cannot prove which revision", "latest");
+    }
 
-/** Returns the time that the first run has meant. The same words now mean a later snapshot. */
-private Instant interruptARestoreOfARelativeTime() throws IOException {
-Instant meant = store("etcd", "c1/2026-01-01T000000Z", 8).at().plusSeconds(60);
-SnapshotId mistake = store("etcd", "c1/2026-01-01T000200Z", 9);
-replace = true;
-typedTimes = " --at 65 seconds ago";
-until = Moment.at(meant);
-assertThrows(Throwable.class, () -> restore("latest", false));
-assertTrue(fake.tag.startsWith("replacing "), fake.tag);
-fake.killedAfterTagging = false;
-fake.losesAnswerOfTag = false;
-until = Moment.at(mistake.at().plusSeconds(60));
-return meant;
-}
+    /** Returns the time that the first run has meant. The same words now mean a later snapshot. */
+    private Instant interruptARestoreOfARelativeTime() throws IOException {
+        Instant meant = store("etcd", "c1/2026-01-01T000000Z", 8).at().plusSeconds(60);
+        SnapshotId mistake = store("etcd", "c1/2026-01-01T000200Z", 9);
+        replace = true;
+        typedTimes = " --at 65 seconds ago";
+        until = Moment.at(meant);
+        assertThrows(Throwable.class, () -> restore("latest", false));
+        assertTrue(fake.tag.startsWith("replacing "), fake.tag);
+        fake.killedAfterTagging = false;
+        fake.losesAnswerOfTag = false;
+        until = Moment.at(mistake.at().plusSeconds(60));
+        return meant;
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aRepeatedCommandKeepsItsDataAfterAKillOrALostAnswerOfAws(boolean killed) throws Exception {
-fake.killedAfterTagging = killed;
-fake.losesAnswerOfTag = !killed;
-interruptARestoreOfARelativeTime();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedCommandKeepsItsDataAfterAKillOrALostAnswerOfAws(boolean killed) throws Exception {
+        fake.killedAfterTagging = killed;
+        fake.losesAnswerOfTag = !killed;
+        interruptARestoreOfARelativeTime();
 
-restore("latest", false);
+        restore("latest", false);
 
-assertEquals("restored", inPlace());
-assertEquals(1, restored(), "the data of the first run");
-}
+        assertEquals("restored", inPlace());
+        assertEquals(1, restored(), "the data of the first run");
+    }
 
-@Test
-void aRelativeTimeDoesNotMoveIfTheTagHasNotArrived() throws Exception {
-fake.losesAnswerOfTag = true;
-Instant meant = interruptARestoreOfARelativeTime();
-fake.tag = "c1";
+    @Test
+    void aRelativeTimeDoesNotMoveIfTheTagHasNotArrived() throws Exception {
+        fake.losesAnswerOfTag = true;
+        Instant meant = interruptARestoreOfARelativeTime();
+        fake.tag = "c1";
 
-Advice advice = assertThrows(AdvisedRefusal.class, () -> restore("latest", false)).advice();
+        Advice advice = assertThrows(AdvisedRefusal.class, () -> restore("latest", false))
+                .advice();
 
-assertEquals(Moment.at(meant), advice.until());
-}
+        assertEquals(Moment.at(meant), advice.until());
+    }
 
-@Test
-void aStepOfTheClockDoesNotRepeatARestoreWhoseDataIsInPlace() throws Exception {
-replace = true;
-fake.unitRuns = false;
-assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
-fake.unitRuns = true;
-fake.stepClock(Duration.ofHours(1));
+    @Test
+    void aStepOfTheClockDoesNotRepeatARestoreWhoseDataIsInPlace() throws Exception {
+        replace = true;
+        fake.unitRuns = false;
+        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        fake.unitRuns = true;
+        fake.stepClock(Duration.ofHours(1));
 
-restore(snapshot.toString(), false);
+        restore(snapshot.toString(), false);
 
-assertEquals(1, restored());
-}
+        assertEquals(1, restored());
+    }
 
-@Test void aCancelledRestorePutsTheDataBack() throws IOException {
+    @Test
+    void aCancelledRestorePutsTheDataBack() throws IOException {
         fake.othersConfirm = false;
         fake.othersCancel = true;
 

@@ -149,7 +149,9 @@ class BackupAnywhereIT extends WholeProgramTest {
     @Test
     void olderDataIsNotTakenForTheLatestIfTheNewestChangesWereDeleted() throws IOException {
         long kept = writeAndRecord("a", "kept").last();
-        String newest = writeAndRecord("b", "lost").toString(); endProgram(); quietMoment();
+        String newest = writeAndRecord("b", "lost").toString();
+        endProgram();
+        quietMoment();
         etcd.node().terminate();
         store.delete(store.list("").stream()
                 .filter(it -> it.endsWith(newest))
@@ -160,46 +162,55 @@ class BackupAnywhereIT extends WholeProgramTest {
 
         assertEnds(7, "the newest files of the backup are lost", next.run("snapshot", "restore", "latest", "--yes"));
         Processes.Result refused = next.run("snapshot", "export", url(), "whole.db");
-assertEnds(7, " --as-of ", refused);
-assertTrue(next.run(RestoringTest.adviceIn(refused)).succeeded().contains("whole.db: revision " + (kept + 1)));
+        assertEnds(7, " --as-of ", refused);
+        assertTrue(next.run(RestoringTest.adviceIn(refused)).succeeded().contains("whole.db: revision " + (kept + 1)));
         assertSays(next, "snapshot export " + url() + " etcd.db --accept-data-loss", "etcd.db: revision " + kept);
     }
 
     @Test
-void filesThatAreUploadedAgainUnchangedAreNotLost() throws IOException {
-writeAndRecord("a", "before");
-for (String name : store.list("")) {
-Path copy = directory.resolve("again").resolve(name);
-Files.createDirectories(copy.getParent());
-try (InputStream content = store.open(name)) { Files.copy(content, copy); }
-}
-S3Server.cli("s3 cp --recursive " + directory.resolve("again") + " " + S3Server.location(part));
-long last = writeAndRecord("b", "after").last();
-endProgram();
-etcd.node().terminate();
-group.cloud().setDesired(1);
+    void filesThatAreUploadedAgainUnchangedAreNotLost() throws IOException {
+        writeAndRecord("a", "before");
+        for (String name : store.list("")) {
+            Path copy = directory.resolve("again").resolve(name);
+            Files.createDirectories(copy.getParent());
+            try (InputStream content = store.open(name)) {
+                Files.copy(content, copy);
+            }
+        }
+        S3Server.cli("s3 cp --recursive " + directory.resolve("again") + " " + S3Server.location(part));
+        long last = writeAndRecord("b", "after").last();
+        endProgram();
+        etcd.node().terminate();
+        group.cloud().setDesired(1);
 
-Processes.Result plan = backedUp(group.launch()).run("snapshot", "restore", "latest", "--yes", "--dry-run");
+        Processes.Result plan = backedUp(group.launch()).run("snapshot", "restore", "latest", "--yes", "--dry-run");
 
-assertTrue(plan.succeeded().contains("up to revision " + last), plan::toString);
-assertFalse(plan.stderr().contains("--as-of"), plan::toString);
-}
+        assertTrue(plan.succeeded().contains("up to revision " + last), plan::toString);
+        assertFalse(plan.stderr().contains("--as-of"), plan::toString);
+    }
 
-/** A new encryption key changes the ETag, and so does an upload in parts. */
-@Test
-void onlyTheContentDecidesWhetherAVersionIsACopy() throws IOException {
-for (String content : List.of("same", "same", "else")) {
-store.delete("file");
-store.writeText("file", content);
-}
-S3Versions versions = store.versions().orElseThrow();
-List<FileVersion> listed = new ArrayList<>();
-versions.visit("file", "", it -> listed.add(new FileVersion(it.name(), it.id(), it.written(), it.ended(), false, it.size(), it.id())));
+    /** A new encryption key changes the ETag, and so does an upload in parts. */
+    @Test
+    void onlyTheContentDecidesWhetherAVersionIsACopy() throws IOException {
+        for (String content : List.of("same", "same", "else")) {
+            store.delete("file");
+            store.writeText("file", content);
+        }
+        S3Versions versions = store.versions().orElseThrow();
+        List<FileVersion> listed = new ArrayList<>();
+        versions.visit(
+                "file",
+                "",
+                it -> listed.add(
+                        new FileVersion(it.name(), it.id(), it.written(), it.ended(), false, it.size(), it.id())));
 
-assertEquals(List.of(listed.get(1).id(), listed.get(0).id()), versions.originals(listed).stream().map(FileVersion::id).toList());
-}
+        assertEquals(
+                List.of(listed.get(1).id(), listed.get(0).id()),
+                versions.originals(listed).stream().map(FileVersion::id).toList());
+    }
 
-@Test void afterAllFilesAreOverwrittenAndDeletedTheRunbookBringsBackEveryWrite() throws IOException {
+    @Test
+    void afterAllFilesAreOverwrittenAndDeletedTheRunbookBringsBackEveryWrite() throws IOException {
         Stream.of("a", "b", "c").forEach(key -> writeAndRecord(key, "kept"));
         Map<String, String> before = KeyClient.keysIn(etcd.all());
         endProgram();

@@ -218,8 +218,8 @@ class BadDayRestoreIT extends RestoringTest {
         List<LabNode> hanging = List.copyOf(live.running().subList(1, 3));
         hanging.forEach(node -> node.machine().signal("STOP"));
         Result refused = restore(survivor, "latest");
-assertEnds(7, "most nodes do not answer", refused);
-Processes.Running run = survivor.start(adviceIn(refused, "--yes"));
+        assertEnds(7, "most nodes do not answer", refused);
+        Processes.Running run = survivor.start(adviceIn(refused, "--yes"));
         Awaitility.await()
                 .until(() -> !run.process().isAlive()
                         || Files.readString(run.stdout()).contains("Waiting for"));

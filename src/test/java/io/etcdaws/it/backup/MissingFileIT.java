@@ -2,12 +2,12 @@ package io.etcdaws.it.backup;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.it.LiveGroup;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabNode;
-import io.etcdaws.it.RestoringTest;
+import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
+import io.etcdaws.it.RestoringTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,22 +23,37 @@ class MissingFileIT extends RestoringTest {
 
     private List<Path> files(String part) throws IOException {
         try (Stream<Path> all = Files.walk(directory.resolve("store"))) {
-            return all.filter(it -> Files.isRegularFile(it) && it.toString().contains(part)).sorted().toList();
+            return all.filter(it -> Files.isRegularFile(it) && it.toString().contains(part))
+                    .sorted()
+                    .toList();
         }
     }
 
     private Path record(LabNode node) {
         long revision = new KeyClient(node).write("k", "later");
-        return Awaitility.await("revision " + revision).ignoreExceptions().until(() -> files("@changes").stream()
-                .filter(it -> ChangeFile.parse(String.valueOf(it.getFileName())).filter(file -> file.last() == revision).isPresent()).findFirst(), Optional::isPresent).orElseThrow();
+        return Awaitility.await("revision " + revision)
+                .ignoreExceptions()
+                .until(
+                        () -> files("@changes").stream()
+                                .filter(it -> ChangeFile.parse(String.valueOf(it.getFileName()))
+                                        .filter(file -> file.last() == revision)
+                                        .isPresent())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     private void assertBestWithout(Path file, long revision, LabNode node) throws IOException {
         Path away = Files.move(file, directory.resolve("away"));
-        for (String command : List.of("restore latest --yes", "export file://" + directory.resolve("store") + " etcd.db")) {
+        for (String command :
+                List.of("restore latest --yes", "export file://" + directory.resolve("store") + " etcd.db")) {
             Processes.Result result = node.run(("snapshot " + command + " --dry-run").split(" ", -1));
-            String plan = (result.stdout().contains("Data to ") ? result : node.run(adviceIn(result, "--dry-run"))).succeeded();
-            assertTrue(plan.lines().anyMatch(it -> it.startsWith("Data to ") && it.contains("(revision " + revision + ",")), () -> command + " without " + file + ": " + plan);
+            String plan = (result.stdout().contains("Data to ") ? result : node.run(adviceIn(result, "--dry-run")))
+                    .succeeded();
+            assertTrue(
+                    plan.lines()
+                            .anyMatch(it -> it.startsWith("Data to ") && it.contains("(revision " + revision + ",")),
+                    () -> command + " without " + file + ": " + plan);
         }
         Files.move(away, file);
     }
@@ -51,7 +66,10 @@ class MissingFileIT extends RestoringTest {
         Path fifth = record(lost);
         Path sixth = record(lost);
         live.terminate(lost);
-        LabNode node = live.group().launch().knowingItsData().with("ETCD_AWS_SNAPSHOT_LOCATION", lost.variable("ETCD_AWS_SNAPSHOT_LOCATION"));
+        LabNode node = live.group()
+                .launch()
+                .knowingItsData()
+                .with("ETCD_AWS_SNAPSHOT_LOCATION", lost.variable("ETCD_AWS_SNAPSHOT_LOCATION"));
         Path description = Collections.max(files(".json"));
         Path data = Collections.max(files(".db.gz"));
 
@@ -60,7 +78,8 @@ class MissingFileIT extends RestoringTest {
         assertBestWithout(fifth, 4, node);
         assertBestWithout(sixth, 5, node);
 
-        for (Path earlier : Stream.concat(files(".json").stream(), files(".db.gz").stream()).toList()) {
+        for (Path earlier :
+                Stream.concat(files(".json").stream(), files(".db.gz").stream()).toList()) {
             if (!earlier.equals(description) && !earlier.equals(data)) {
                 Files.delete(earlier);
             }

@@ -7,9 +7,9 @@ import io.etcdaws.it.Certificates;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.RestoringTest;
-import io.etcdaws.it.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
@@ -79,40 +79,42 @@ class RestoreAdviceIT extends RestoringTest {
         assertEnds(7, "nothing needs to be restored", restore(other, "latest"));
     }
 
-@Test
-void theAdviceForNodesThatHangLosesNothingIfTheyRecover() {
-LiveGroup live = withASnapshot(groupOf(3), node -> {});
-LabNode survivor = live.running().get(0);
-List<LabNode> others = live.running().subList(1, 3);
-others.forEach(node -> node.machine().signal("STOP"));
-String[] advice = adviceIn(restore(survivor, "latest"), "--yes");
+    @Test
+    void theAdviceForNodesThatHangLosesNothingIfTheyRecover() {
+        LiveGroup live = withASnapshot(groupOf(3), node -> {});
+        LabNode survivor = live.running().get(0);
+        List<LabNode> others = live.running().subList(1, 3);
+        others.forEach(node -> node.machine().signal("STOP"));
+        String[] advice = adviceIn(restore(survivor, "latest"), "--yes");
 
-others.forEach(node -> node.machine().signal("CONT"));
-LabGroup.awaitHealthy(live.running());
+        others.forEach(node -> node.machine().signal("CONT"));
+        LabGroup.awaitHealthy(live.running());
 
-assertEnds(7, "nothing needs to be restored", survivor.run(advice));
-awaitValue("new", survivor);
-}
+        assertEnds(7, "nothing needs to be restored", survivor.run(advice));
+        awaitValue("new", survivor);
+    }
 
-@Test
-void aRelativeTimeMeansTheSameAfterAKill() throws IOException {
-LiveGroup live = withASnapshot(groupOf(1), node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "1s"));
-LabNode node = live.running().get(0);
-// The restore waits for this instance, which is switched off.
-LabNode silent = live.group().launch();
-String[] command = {"snapshot", "restore", "latest", "--at", "2 seconds ago", "--replace", "--yes"};
-Instant written = Instant.now();
-Awaitility.await().until(() -> Instant.now().isAfter(written.plusSeconds(6)));
-Processes.Running first = node.start(command);
-Awaitility.await("its time").until(() -> Files.readString(first.stdout()).contains("'2 seconds ago' is"));
-node.etcdctl("put", "k", "mistake").succeeded();
-Awaitility.await("the tag").until(() -> live.group().cloud().tags().toString().contains("replacing "));
-first.process().destroyForcibly().onExit().join();
-silent.terminate();
+    @Test
+    void aRelativeTimeMeansTheSameAfterAKill() throws IOException {
+        LiveGroup live = withASnapshot(groupOf(1), node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "1s"));
+        LabNode node = live.running().get(0);
+        // The restore waits for this instance, which is switched off.
+        LabNode silent = live.group().launch();
+        String[] command = {"snapshot", "restore", "latest", "--at", "2 seconds ago", "--replace", "--yes"};
+        Instant written = Instant.now();
+        Awaitility.await().until(() -> Instant.now().isAfter(written.plusSeconds(6)));
+        Processes.Running first = node.start(command);
+        Awaitility.await("its time")
+                .until(() -> Files.readString(first.stdout()).contains("'2 seconds ago' is"));
+        node.etcdctl("put", "k", "mistake").succeeded();
+        Awaitility.await("the tag")
+                .until(() -> live.group().cloud().tags().toString().contains("replacing "));
+        first.process().destroyForcibly().onExit().join();
+        silent.terminate();
 
-String said = node.run(command).succeeded();
+        String said = node.run(command).succeeded();
 
-assertTrue(said.contains("Finishing the interrupted restore"), said);
-awaitValue("new", node);
-}
+        assertTrue(said.contains("Finishing the interrupted restore"), said);
+        awaitValue("new", node);
+    }
 }

@@ -2,12 +2,12 @@ package io.etcdaws.it.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.RestoringTest;
-import io.etcdaws.it.Processes;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +35,9 @@ class StopFirstIT extends RestoringTest {
         Map<String, String> tags = live.group().cloud().tags();
 
         Processes.Running run = fresh.start("snapshot", "restore", "latest", "--yes");
-        Awaitility.await("the tag").until(() -> !run.process().isAlive() || !live.group().cloud().tags().equals(tags));
+        Awaitility.await("the tag")
+                .until(() ->
+                        !run.process().isAlive() || !live.group().cloud().tags().equals(tags));
         late.machine().boot();
         Processes.Result refused = run.await(LabNode.LIMIT);
 
@@ -56,7 +58,10 @@ class StopFirstIT extends RestoringTest {
         live.group().cloud().setDesired(1);
         LabNode fresh = live.join();
 
-        assertEnds(7, "could keep the old cluster running", fresh.run("snapshot", "restore", "latest", "--yes", "--replace", "--accept-data-loss"));
+        assertEnds(
+                7,
+                "could keep the old cluster running",
+                fresh.run("snapshot", "restore", "latest", "--yes", "--replace", "--accept-data-loss"));
         live.terminate(old.get(1));
         assertEnds(7, "newer data may exist at " + old.get(2).address(), restoreLatest(fresh));
         live.terminate(old.get(2));
@@ -68,15 +73,22 @@ class StopFirstIT extends RestoringTest {
     @Test
     void aShutdownUnderAClientLosesNoWrite() {
         LabGroup group = groupOf(3);
-        LiveGroup live = live(group, node -> node.with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory.resolve("store")).with("ETCD_AWS_CHANGES_INTERVAL", "off")).formed();
+        LiveGroup live = live(
+                        group,
+                        node -> node.with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory.resolve("store"))
+                                .with("ETCD_AWS_CHANGES_INTERVAL", "off"))
+                .formed();
         List<LabNode> old = live.running();
         live.enableHooks();
-        Awaitility.await("writes").until(() -> live.writer().acknowledged() > 20 && !group.cloud().tags().isEmpty());
+        Awaitility.await("writes")
+                .until(() -> live.writer().acknowledged() > 20
+                        && !group.cloud().tags().isEmpty());
 
         group.cloud().setDesired(0);
         old.forEach(live::retire);
         Awaitility.await("all hooks").until(() -> old.stream().allMatch(live::isReleased));
-        Awaitility.await("the next start of etcd").until(() -> ProgramLogs.messages(old.get(0)).anyMatch(it -> it.contains("etcd stays stopped")));
+        Awaitility.await("the next start of etcd")
+                .until(() -> ProgramLogs.messages(old.get(0)).anyMatch(it -> it.contains("etcd stays stopped")));
         live.withoutInvariants();
         old.forEach(live::terminate);
         group.cloud().setDesired(1);

@@ -93,13 +93,23 @@ class LastSnapshotTest {
     }
 
     @ParameterizedTest
-@CsvSource({"Terminating:Wait, 0, true", "Terminating:Proceed, 0, true", "Terminating, 0, false", "Terminating:Wait, 1, false"})
-void etcdDoesNotStartAgainAfterIt(String state, int desired, boolean staysStopped) {
-Scene scene = Scene.of("a").nodes("a not-serving, " + state).data("member 1 of c1").notice(Kind.TERMINATING).desired(desired);
-assertEquals(staysStopped, scene.decide().reason().why().contains("etcd stays stopped"));
-}
+    @CsvSource({
+        "Terminating:Wait, 0, true",
+        "Terminating:Proceed, 0, true",
+        "Terminating, 0, false",
+        "Terminating:Wait, 1, false"
+    })
+    void etcdDoesNotStartAgainAfterIt(String state, int desired, boolean staysStopped) {
+        Scene scene = Scene.of("a")
+                .nodes("a not-serving, " + state)
+                .data("member 1 of c1")
+                .notice(Kind.TERMINATING)
+                .desired(desired);
+        assertEquals(staysStopped, scene.decide().reason().why().contains("etcd stays stopped"));
+    }
 
-@Test void aClusterThatNeverFormedDoesNotDelayItsShutdown() {
+    @Test
+    void aClusterThatNeverFormedDoesNotDelayItsShutdown() {
         Scene scene = Scene.of("a").settled().nodes("a forming, Terminating:Wait", "b not-serving");
         scene.data("holds-data").notice(Kind.TERMINATING).desired(0).set("last-snapshot", "none");
         assertDecides("complete terminating", scene);

@@ -170,8 +170,8 @@ public final class Lines {
         }
         data = data.with(examination(words, data));
         int revision = words.indexOf("revision");
-data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
-int written = words.indexOf("written-on");
+        data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
+        int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }
 
@@ -188,7 +188,8 @@ int written = words.indexOf("written-on");
                         Optional.empty(),
                         rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
                         words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
-                        words.contains("short_log") || words.contains("lost_entries"), Optional.empty(),
+                        words.contains("short_log") || words.contains("lost_entries"),
+                        Optional.empty(),
                         words.contains("other-version")
                                 ? Optional.of(new Trial(Trial.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),

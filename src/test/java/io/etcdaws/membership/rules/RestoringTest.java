@@ -189,7 +189,6 @@ class RestoringTest {
                 refusal);
     }
 
-
     @ParameterizedTest
     @CsvSource({"serving leader, serving", "serving, silent"})
     void aNodeThatSeesQuorumCancelsARestoreThatDidNotSeeIt(String own, String other) {
@@ -207,7 +206,6 @@ class RestoringTest {
         assertInstanceOf(Decision.Wait.class, waits);
         assertEquals(Rule.RESTORE_SNAPSHOT, waits.reason().rule());
     }
-
 
     @Test
     void doesNotBeginOnAnInstanceThatIsLeaving() {
@@ -227,8 +225,8 @@ class RestoringTest {
 
     // Newer data.
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             member 1 of c1 revision 50 | c1@50            | set the old data on this node aside
             member 1 of c1 revision 51 | c1@50            | replaces c1 c1@50@i-0000000a
             member 1 of c1             | c1@50            | wait for the revision of the data on this node
@@ -239,26 +237,32 @@ class RestoringTest {
             member 1 of c1 revision 50 | c1@50@i-0000000c | wait for the restore to be cancelled
             member 1 of c1 revision 50 | c1@50@i-0000000f | set the old data on this node aside
             """)
-void aStoppedNodeGivesUpOnlyDataThatIsNotNewer(String data, String limit, String decided) {
-String summary = scene("b", "c").data(data).tag("restoring c2 on i-0000000b replaces c1 " + limit).decide().summary();
-assertTrue(summary.endsWith(decided), summary);
-}
+    void aStoppedNodeGivesUpOnlyDataThatIsNotNewer(String data, String limit, String decided) {
+        String summary = scene("b", "c")
+                .data(data)
+                .tag("restoring c2 on i-0000000b replaces c1 " + limit)
+                .decide()
+                .summary();
+        assertTrue(summary.endsWith(decided), summary);
+    }
 
-@Test
-void newerDataEndsTheRestoreAndBringsTheOldTagBack() {
-Scene scene = scene("b").tag("restoring c2 on i-0000000a replaces c1 c1@50@i-0000000b c0");
-assertEquals(Kind.NEWER_DATA, start(scene).kind());
-assertEquals("c1 replaces c0", Restoring.withdrawn(RESTORED, scene.observation()).orElseThrow().toString());
-}
+    @Test
+    void newerDataEndsTheRestoreAndBringsTheOldTagBack() {
+        Scene scene = scene("b").tag("restoring c2 on i-0000000a replaces c1 c1@50@i-0000000b c0");
+        assertEquals(Kind.NEWER_DATA, start(scene).kind());
+        assertEquals(
+                "c1 replaces c0",
+                Restoring.withdrawn(RESTORED, scene.observation()).orElseThrow().toString());
+    }
 
-// The tag.
+    // The tag.
 
-@Test
-void aLimitThatAnEarlierVersionHasLeftIsNoCluster() {
-assertEquals("c2 replaces c1", ClusterTag.parse("c2 replaces c1 c1@50").toString());
-}
+    @Test
+    void aLimitThatAnEarlierVersionHasLeftIsNoCluster() {
+        assertEquals("c2 replaces c1", ClusterTag.parse("c2 replaces c1 c1@50").toString());
+    }
 
-@Test
+    @Test
     void theTagReplacesEveryClusterThatIsKnown() {
         Scene scene = scene("b").tag("c5 replaces c4").data("member 1 of c6");
         String tag = Restoring.tag(RESTORED, scene.observation(), false).toString();

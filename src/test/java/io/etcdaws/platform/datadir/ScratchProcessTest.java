@@ -47,17 +47,17 @@ class ScratchProcessTest {
     }
 
     @Test
-void aProcessThatRunsHasItsEndpointOnlyWhenItSaysSo() throws IOException {
-try (ScratchProcess etcd = failing(0, "")) {
-awaitRunning(etcd);
-assertFalse(etcd.hasItsEndpoint());
+    void aProcessThatRunsHasItsEndpointOnlyWhenItSaysSo() throws IOException {
+        try (ScratchProcess etcd = failing(0, "")) {
+            awaitRunning(etcd);
+            assertFalse(etcd.hasItsEndpoint());
 
-Files.writeString(directory.resolve("log"), "serving client traffic insecurely");
-assertTrue(etcd.hasItsEndpoint());
-}
-}
+            Files.writeString(directory.resolve("log"), "serving client traffic insecurely");
+            assertTrue(etcd.hasItsEndpoint());
+        }
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @CsvSource({"bind: address already in use, 3", "unknown version, 1"})
     void givesUpWithEtcdsReason(String error, int starts) throws IOException {
         try (ScratchProcess etcd = failing(3, error)) {

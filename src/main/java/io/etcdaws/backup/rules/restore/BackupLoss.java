@@ -13,29 +13,40 @@ import java.util.Optional;
  * @param newestLost the newest snapshot, or the last change after it, if that is lost
  * @param newest the same, whether it is lost or not
  */
-public record BackupLoss(String group, Instant since, Optional<DataVersion> before, Optional<DataVersion> left, Optional<DataVersion> newestLost, Optional<DataVersion> newest) {
+public record BackupLoss(
+        String group,
+        Instant since,
+        Optional<DataVersion> before,
+        Optional<DataVersion> left,
+        Optional<DataVersion> newestLost,
+        Optional<DataVersion> newest) {
 
     /** The purpose of a command with {@code --as-of}. */
-public static final String TO_READ = "To read the backup as it was before";
+    public static final String TO_READ = "To read the backup as it was before";
 
-/** Whether the lost files have later changes than some data. */
+    /** Whether the lost files have later changes than some data. */
     public boolean isBeyond(DataVersion data) {
         return isNewer(newestLost, Optional.of(data));
     }
 
-/** Whether the backup as it was gives later data than the best other one, or else than the present backup. */
-public boolean wasBetterThan(Optional<DataVersion> best) { return isNewer(before, best.or(() -> left)); }
-
+    /** Whether the backup as it was gives later data than the best other one, or else than the present backup. */
+    public boolean wasBetterThan(Optional<DataVersion> best) {
+        return isNewer(before, best.or(() -> left));
+    }
 
     private static boolean isNewer(Optional<DataVersion> one, Optional<DataVersion> other) {
-        return one.filter(it -> other.stream().allMatch(known -> it.isNewerThan(known, Optional.empty()))).isPresent();
+        return one.filter(it -> other.stream().allMatch(known -> it.isNewerThan(known, Optional.empty())))
+                .isPresent();
     }
 
     @Override
     public String toString() {
         boolean lacksLater = isNewer(newest, before);
         return "Files of " + group + " were deleted or overwritten from " + since + " on"
-                + before.map(it -> ". Until then, the backup led to revision " + it.revision()).orElse("")
-                + (lacksLater ? ". It has recorded later writes, which --as-of does not read. To keep them, put the lost versions back" : "");
+                + before.map(it -> ". Until then, the backup led to revision " + it.revision())
+                        .orElse("")
+                + (lacksLater
+                        ? ". It has recorded later writes, which --as-of does not read. To keep them, put the lost versions back"
+                        : "");
     }
 }

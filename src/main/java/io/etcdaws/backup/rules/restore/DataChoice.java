@@ -94,10 +94,12 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     /** Whether changes that were recorded up to a revision may be better than all that runs or lies on a disk, which needs no replay. */
     public boolean needsChanges(Candidate snapshot, long lastRecorded) {
         Candidate replayed = snapshot.withChanges(lastRecorded, Optional.empty());
-        return !criteria.until().isLatest() || mayBeNewestWithChanges(replayed); }
+        return !criteria.until().isLatest() || mayBeNewestWithChanges(replayed);
+    }
 
-private boolean mayBeNewestWithChanges(Candidate replayed) { return latest().filter(best -> best.isStored() || isNewer(replayed, best))
-                        .isPresent();
+    private boolean mayBeNewestWithChanges(Candidate replayed) {
+        return latest().filter(best -> best.isStored() || isNewer(replayed, best))
+                .isPresent();
     }
 
     /** The latest data in the store. */

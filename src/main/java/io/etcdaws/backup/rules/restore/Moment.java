@@ -16,9 +16,13 @@ import java.util.Set;
  * @param exact false if the revision is only that of the last snapshot before the time
  */
 public record Moment(
-        Optional<Instant> time, OptionalLong revision, Optional<ClusterId> cluster, Set<DataVersion> later, boolean exact) {
+        Optional<Instant> time,
+        OptionalLong revision,
+        Optional<ClusterId> cluster,
+        Set<DataVersion> later,
+        boolean exact) {
 
-public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.empty());
+    public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.empty());
 
     public Moment(Optional<Instant> time, OptionalLong revision) {
         this(time, revision, Optional.empty(), Set.of(), true);
@@ -33,12 +37,15 @@ public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.em
     }
 
     public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataVersion> later) {
-        return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true); }
+        return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true);
+    }
 
-/** What the plan must say if the data is not that of the time itself. */
-public Optional<String> warning() {
-return time.filter(any -> !exact).map(it -> "Its cluster has no recorded changes, so this is the last snapshot before " + it + ". It lacks the writes between the two");
-}
+    /** What the plan must say if the data is not that of the time itself. */
+    public Optional<String> warning() {
+        return time.filter(any -> !exact)
+                .map(it -> "Its cluster has no recorded changes, so this is the last snapshot before " + it
+                        + ". It lacks the writes between the two");
+    }
 
     public boolean isLatest() {
         return equals(LATEST);

@@ -29,7 +29,6 @@ public final class SnapshotLoss {
                 .reduce((later, earlier) -> earlier.plus(BETWEEN_INCIDENTS).isAfter(later) ? earlier : later);
     }
 
-
     /** The first description after a file may be its own. */
     private static boolean mayBePruned(FileVersion file, Instant end, List<Instant> saved) {
         return !file.overwritten()

@@ -33,13 +33,24 @@ public final class SnapshotsOnly {
      *
      * @param recordedSince when each cluster with recorded changes has saved the first of them
      */
-    public static Optional<Moment> momentOf(Instant time, List<Saved> snapshots, Map<ClusterId, Instant> recordedSince) {
-        List<DataVersion> before = snapshots.stream().filter(it -> it.isBefore(time)).map(Saved::version).toList();
-        Set<DataVersion> later = snapshots.stream().filter(it -> !it.isBefore(time)).map(Saved::version).collect(Collectors.toSet());
+    public static Optional<Moment> momentOf(
+            Instant time, List<Saved> snapshots, Map<ClusterId, Instant> recordedSince) {
+        List<DataVersion> before = snapshots.stream()
+                .filter(it -> it.isBefore(time))
+                .map(Saved::version)
+                .toList();
+        Set<DataVersion> later = snapshots.stream()
+                .filter(it -> !it.isBefore(time))
+                .map(Saved::version)
+                .collect(Collectors.toSet());
         return DataVersion.newestCluster(before, Optional.empty())
                 .filter(cluster -> !recordedSince.containsKey(cluster))
-                .flatMap(cluster -> before.stream().filter(it -> it.isOf(cluster)).max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
-                .filter(last -> recordedSince.values().stream().noneMatch(first -> first.isAfter(last.at()) && !first.isAfter(time)))
-                .map(last -> new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
+                .flatMap(cluster -> before.stream()
+                        .filter(it -> it.isOf(cluster))
+                        .max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
+                .filter(last -> recordedSince.values().stream()
+                        .noneMatch(first -> first.isAfter(last.at()) && !first.isAfter(time)))
+                .map(last ->
+                        new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
     }
 }

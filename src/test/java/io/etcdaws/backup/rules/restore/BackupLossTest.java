@@ -11,12 +11,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BackupLossTest {
 
     private static Optional<DataVersion> at(long revision) {
-        return Optional.of(new DataVersion(Optional.of(Samples.CLUSTER), revision, Samples.T0)).filter(it -> revision > 0);
+        return Optional.of(new DataVersion(Optional.of(Samples.CLUSTER), revision, Samples.T0))
+                .filter(it -> revision > 0);
     }
 
     @ParameterizedTest
-    @CsvSource({"9, 0, 9, 9, true, false", "9, 8, 9, 12, true, true", "9, 9, 0, 9, false, false", "9, 12, 0, 12, false, true", "9, 11, 12, 12, false, true"})
-    void theEarlierBackupIsAdvisedOnlyIfItLeadsFurther(long before, long left, long lost, long newest, boolean advised, boolean lacksWrites) {
+    @CsvSource({
+        "9, 0, 9, 9, true, false",
+        "9, 8, 9, 12, true, true",
+        "9, 9, 0, 9, false, false",
+        "9, 12, 0, 12, false, true",
+        "9, 11, 12, 12, false, true"
+    })
+    void theEarlierBackupIsAdvisedOnlyIfItLeadsFurther(
+            long before, long left, long lost, long newest, boolean advised, boolean lacksWrites) {
         BackupLoss loss = new BackupLoss("etcd", Samples.T0, at(before), at(left), at(lost), at(newest));
 
         assertEquals(advised, loss.wasBetterThan(Optional.empty()));

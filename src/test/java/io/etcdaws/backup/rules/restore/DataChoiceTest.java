@@ -131,41 +131,45 @@ class DataChoiceTest {
     }
 
     @Test
-void theAdviceForNodesThatHangCannotReplaceThemOnceTheyServe() {
-snapshot(10);
-Candidate own = withoutQuorum(1, 60);
-nodes.putAll(Map.of(2, HANGS, 3, HANGS));
+    void theAdviceForNodesThatHangCannotReplaceThemOnceTheyServe() {
+        snapshot(10);
+        Candidate own = withoutQuorum(1, 60);
+        nodes.putAll(Map.of(2, HANGS, 3, HANGS));
 
-assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
-}
+        assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
+    }
 
-@Test
-void theNodesGiveUpOnlyWhatThePlanShowsUnlessMoreIsAccepted() {
-Candidate snapshot = snapshot(10);
-withoutQuorum(1, 60);
-assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
+    @Test
+    void theNodesGiveUpOnlyWhatThePlanShowsUnlessMoreIsAccepted() {
+        Candidate snapshot = snapshot(10);
+        withoutQuorum(1, 60);
+        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
 
-acceptsLoss = true;
-assertEquals(Optional.empty(), choice().limit(snapshot));
-}
+        acceptsLoss = true;
+        assertEquals(Optional.empty(), choice().limit(snapshot));
+    }
 
-@Test
-void theAdviceIsNotOlderThanTheDataOfAnyNode() {
-Candidate snapshot = snapshot(10);
-running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
-assertEquals(Advice.latestOn(Samples.instance(2).id()), choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow()));
+    @Test
+    void theAdviceIsNotOlderThanTheDataOfAnyNode() {
+        Candidate snapshot = snapshot(10);
+        running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
+        assertEquals(
+                Advice.latestOn(Samples.instance(2).id()),
+                choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow()));
 
-Candidate own = withoutQuorum(1, 60);
-assertEquals(Optional.of(own), choice().bestBeside(Optional.of(snapshot)));
-}
+        Candidate own = withoutQuorum(1, 60);
+        assertEquals(Optional.of(own), choice().bestBeside(Optional.of(snapshot)));
+    }
 
-@Test
-void aMemberOutsideTheGroupThatGivesNoRevisionMayHaveNewerData() {
-Candidate snapshot = snapshot(10);
-assertTrue(choice().objection(snapshot, new Address("10.0.9.9"), OptionalLong.empty()).isPresent());
-}
+    @Test
+    void aMemberOutsideTheGroupThatGivesNoRevisionMayHaveNewerData() {
+        Candidate snapshot = snapshot(10);
+        assertTrue(choice().objection(snapshot, new Address("10.0.9.9"), OptionalLong.empty())
+                .isPresent());
+    }
 
-@Test void replaceGoesBackToTheLatestSnapshotIfTheClusterServes() {
+    @Test
+    void replaceGoesBackToTheLatestSnapshotIfTheClusterServes() {
         Candidate snapshot = snapshot(10);
         serving(60);
         replace = true;

@@ -25,12 +25,22 @@ class OutsideMembersTest {
 
     private static Observation seen(PeerState own) {
         Group group = new Group("etcd", 1, List.of(Samples.instance(1)), Optional.empty());
-        return Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of(Samples.address(1), own));
+        return Samples.observation(
+                Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of(Samples.address(1), own));
     }
 
     /** Each word is a member: the cluster that it answers with, or the state of its instance while its etcd is down. */
     @ParameterizedTest
-    @CsvSource({"GONE c1 c1, 2, true", "c1 c1 GONE, 1, false", "GONE c2 c2, 0, false", "GONE EXISTS EXISTS, 2, true", "GONE EXISTS c1, 2, true", "EXISTS EXISTS GONE, 1, false", "GONE GONE GONE, 0, false", "GONE GONE EXISTS EXISTS, 2, true"})
+    @CsvSource({
+        "GONE c1 c1, 2, true",
+        "c1 c1 GONE, 1, false",
+        "GONE c2 c2, 0, false",
+        "GONE EXISTS EXISTS, 2, true",
+        "GONE EXISTS c1, 2, true",
+        "EXISTS EXISTS GONE, 1, false",
+        "GONE GONE GONE, 0, false",
+        "GONE GONE EXISTS EXISTS, 2, true"
+    })
     void refusesWhileTheyCouldBeAQuorum(String states, int outside, boolean refused) {
         Observation seen = seen(new PeerState.NotServing());
         List<Candidate.KnownMember> members = new ArrayList<>();
@@ -40,7 +50,11 @@ class OutsideMembersTest {
             Instance instance = Samples.instance(members.size() + 1);
             Address address = instance.address().orElseThrow();
             members.add(new Candidate.KnownMember(instance.id().value(), address));
-            answers.put(address, state.startsWith("c") ? new PeerState.HoldsData(new ClusterId(Long.parseLong(state, 16)), List.of(), "3.5.0") : new PeerState.NotServing());
+            answers.put(
+                    address,
+                    state.startsWith("c")
+                            ? new PeerState.HoldsData(new ClusterId(Long.parseLong(state, 16)), List.of(), "3.5.0")
+                            : new PeerState.NotServing());
             instances.put(instance.id(), state.equals("GONE") ? Instance.notFound(instance.id()) : instance);
         }
         instances.keySet().retainAll(OutsideMembers.toLookUp(members, seen));
@@ -57,7 +71,17 @@ class OutsideMembersTest {
         Address name = new Address("etcd-1.example");
         List<Candidate.KnownMember> members = List.of(new Candidate.KnownMember("one", name));
 
-        assertEquals(List.of(), new OutsideMembers(Samples.CLUSTER, members, Map.of(name, serving), Map.of(), seen(serving)).found());
-        assertEquals(members, new OutsideMembers(Samples.CLUSTER, members, Map.of(name, serving), Map.of(), seen(new PeerState.NotServing())).found());
+        assertEquals(
+                List.of(),
+                new OutsideMembers(Samples.CLUSTER, members, Map.of(name, serving), Map.of(), seen(serving)).found());
+        assertEquals(
+                members,
+                new OutsideMembers(
+                                Samples.CLUSTER,
+                                members,
+                                Map.of(name, serving),
+                                Map.of(),
+                                seen(new PeerState.NotServing()))
+                        .found());
     }
 }
