@@ -55,7 +55,7 @@ record OutsideSearch(RestorePorts ports, RestoredData data, DataChoice choice) {
         Set<Address> found = new TreeSet<>();
         for (List<Candidate.KnownMember> list : lists) {
             OutsideMembers outside = new OutsideMembers(cluster, list, answers, instances, seen);
-            Restore.refuse(outside.refusal());
+            GroupWatch.refuse(outside.refusal());
             outside.found().forEach(it -> found.add(it.address()));
         }
         return found;

@@ -5,15 +5,11 @@ import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.UnknownFormat;
-import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
-import io.etcdaws.model.RevisionLimit;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
@@ -45,7 +41,7 @@ import java.util.function.Supplier;
  *   <li>write the group's present tag again, which shows that this node may write it;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
  *   <li>stop etcd here and set its data aside;
- *   <li>wait until no other node can start the old cluster any more, see {@link Restoring}. Cancel if one has newer data;
+ *   <li>wait until no other node can start the old cluster any more, see {@link Fencing}. Cancel if one has newer data;
  *   <li>put the new data in place. etcd's unit then starts by itself;
  *   <li>wait until the cluster serves, and complete the tag.
  * </ol>
@@ -54,10 +50,6 @@ import java.util.function.Supplier;
  * anew.
  */
 public final class Restore implements Closeable {
-    /** After this time the group's tag was not late, but was overwritten by another node. */
-    private static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
-
-    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** After this time etcd's unit does not seem to start it. */
     private static final Duration TIME_TO_START = Duration.ofSeconds(20);
@@ -182,23 +174,24 @@ public final class Restore implements Closeable {
     private final RestorePlanner planner;
     private final Workspace workspace;
     private final RestoredData data;
-    private final EtcdTool tool;
+    private final GroupWatch group;
+    private final Fencing fencing;
     private final Request request;
-    private Optional<RevisionLimit> limit = Optional.empty();
 
     public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) {
         this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
         this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request);
-        this.tool = tool;
+        this.group = new GroupWatch(ports, request);
+        this.fencing = new Fencing(group, data, tool);
         this.request = request;
     }
 
     /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
     public RestorePlan plan() throws CommandFailed, IOException {
         data.requireOwner();
-        Observation seen = observe();
+        Observation seen = group.observe();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
         Optional<Instant> placedAt = data.sincePlaced(ports.machine()).map(seen.now()::minus);
         boolean goesBack = data.restoresThePast();
@@ -208,7 +201,7 @@ public final class Restore implements Closeable {
         if (underWay.isPresent() && isSameRequest()) {
             return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
         }
-        refuse(Restoring.mayBegin(seen, request.replace()));
+        GroupWatch.refuse(Restoring.mayBegin(seen, request.replace()));
         requireSameTimes();
         return planner.plan(seen);
     }
@@ -251,11 +244,11 @@ public final class Restore implements Closeable {
             finish(plan.cluster());
         } else {
             takeLock();
-            Observation seen = observe();
+            Observation seen = group.observe();
             if (seen.dataDirectory().holdsData()) {
-                saveReplaced(requireMayBegin());
+                saveReplaced(group.requireMayBegin());
             }
-            limit = seen.tag().flatMap(ClusterTag::limit);
+            fencing.resume(seen);
             place(plan.cluster(), plan.self());
         }
         return plan.cluster();
@@ -295,37 +288,8 @@ public final class Restore implements Closeable {
         return false;
     }
 
-    /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
-    private Observation observe() throws CommandFailed {
-        Observation seen = ports.aws().observe();
-        refuse(UnknownFormat.in(seen));
-        return seen;
-    }
-
-    /** The group as it is now, if a restore may begin in it. */
-    private Observation requireMayBegin() throws CommandFailed {
-        Observation seen = observe();
-        refuse(Restoring.mayBegin(seen, request.replace()));
-        requireUnchanged(request.criteria(request.until(), false).whyNodesMayServe(seen));
-        return seen;
-    }
-
-    private static void requireUnchanged(Optional<String> news) throws CommandFailed {
-        if (news.isPresent()) {
-            throw new CommandFailed(ExitCode.REFUSED, news.get() + ". Nothing was changed. Run this command again");
-        }
-    }
-
-    static void refuse(Optional<Refuse> refusal) throws CommandFailed {
-        if (refusal.isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    refusal.get().reason().why() + "; " + refusal.get().fix());
-        }
-    }
-
     private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
-        Observation seen = requireMayBegin();
+        Observation seen = group.requireMayBegin();
         if (!request.replace() && plan.choice().known().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
         }
@@ -343,27 +307,26 @@ public final class Restore implements Closeable {
     private Observation awaitLoss() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
         ports.operator().say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
-        Observation seen = requireMayBegin();
+        Observation seen = group.requireMayBegin();
         while (!Restoring.isLost(waited.get())) {
-            ports.machine().sleep(PAUSE);
-            seen = requireMayBegin();
+            ports.machine().sleep(GroupWatch.PAUSE);
+            seen = group.requireMayBegin();
         }
         return seen;
     }
 
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
     private ClusterId claimWith(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
-        requireUnchanged(new OutsideSearch(ports, data, plan.choice()).check(plan.data(), before));
-        Observation seen = requireMayBegin();
-        requireUnchanged(plan.choice()
+        GroupWatch.requireUnchanged(new OutsideSearch(ports, data, plan.choice()).check(plan.data(), before));
+        Observation seen = group.requireMayBegin();
+        GroupWatch.requireUnchanged(plan.choice()
                 .overtaking(plan.data(), () -> DataInventory.running(ports, seen))
                 .map(newer -> newer + " has later changes than the plan showed"));
         // The data and its notes stay if the tag fails, because AWS may have applied it.
         ClusterId restored =
                 data.begin(plan.directory(), request, plan.choice().criteria().goesBack());
         ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
-        limit = plan.choice().limit(plan.data());
-        claim(restored, seen);
+        fencing.begin(restored, plan.choice().limit(plan.data()), seen);
         return restored;
     }
 
@@ -380,26 +343,10 @@ public final class Restore implements Closeable {
         }
     }
 
-    private void claim(ClusterId restored, Observation seen) throws CommandFailed {
-        try {
-            ports.aws()
-                    .writeTag(Restoring.tag(restored, seen, request.replace()).withLimit(limit), seen);
-        } catch (CommandFailed e) {
-            throw new AdvisedRefusal(
-                    e.exitCode(),
-                    e.getMessage() + ". If AWS has applied the tag nevertheless, the group waits for this restore",
-                    "To finish it",
-                    request.exactly());
-        }
-    }
-
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
         data.setOldAside(ports.machine().now())
                 .ifPresent(path -> ports.operator().say("The data that was on this node is kept in " + path));
-        if (limit.isPresent() && data.keptExceeds(limit.get(), tool)) {
-            cancelOrGiveUp(self.id(), restored, self);
-        }
-        awaitOthers(restored, self);
+        fencing.await(restored, self);
         data.putInPlace(self.id(), ports.machine().boot());
         ports.operator().say("The restored data is in place; etcd starts with it now");
         // From here on etcd's unit may start it.
@@ -410,120 +357,27 @@ public final class Restore implements Closeable {
     private void takeLock() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
-            pause(
+            group.pause(
                     waited.get(),
                     "another etcd-aws process on this node holds the lock. Run this again when it has finished");
         }
     }
 
-    /** Waits until no other node can start the old cluster any more. */
-    private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
-        Supplier<Duration> waited = ports.machine().stopwatch();
-        Supplier<Duration> sinceTag = ports.machine().stopwatch();
-        String told = "";
-        Observation seen = observe();
-        Restoring.Start start = Restoring.mayStart(restored, seen);
-        int answers = 1;
-        while (!start.isAllowedAfter(answers)) {
-            String instances = String.join(", ", start.instances());
-            String open = switch (start.kind()) {
-                case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
-                case MUST_WAIT -> "these nodes to set their data aside: " + instances;
-                case OVERTAKEN ->
-                    throw new CommandFailed(
-                            ExitCode.REFUSED,
-                            "another restore has begun on " + instances + " and continues there; this one ends");
-                case CANCELLED -> {
-                    if (!request.replace()) {
-                        ports.aws().writeTag(start.before().orElseThrow(), seen);
-                    }
-                    cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
-                    yield told;
-                }
-                case NEWER_DATA -> {
-                    cancelOrGiveUp(new InstanceId(instances), restored, self);
-                    yield told;
-                }
-                case UNTAGGED -> {
-                    if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
-                        cancelOrClaimAgain(restored, self); // Another node has cancelled it.
-                        sinceTag = ports.machine().stopwatch();
-                    }
-                    yield told;
-                }
-            };
-            if (!open.equals(told)) {
-                ports.operator().say("Waiting for " + open);
-                told = open;
-            }
-            pause(
-                    waited.get(),
-                    "a node can still start the old cluster. Gave up waiting for " + open
-                            + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
-            seen = observe();
-            Restoring.Start next = Restoring.mayStart(restored, seen);
-            answers = next.equals(start) ? answers + 1 : 1;
-            start = next;
-        }
-    }
-
-    private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
-        if (request.replace()) {
-            claim(restored, requireMayBegin());
-            return;
-        }
-        data.putBack(self.id());
-        data.cleanUp();
-        throw new CommandFailed(
-                ExitCode.REFUSED,
-                "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
-                        + " later writes, add --replace");
-    }
-
-    /** An instance has newer data than the plan showed. Only a repeated command can have accepted that loss. */
-    private void cancelOrGiveUp(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
-        if (request.acceptsLoss()) {
-            limit = Optional.empty();
-            claim(restored, requireMayBegin());
-            return;
-        }
-        // A node that confirms at this moment writes the restore into the tag again.
-        Supplier<Duration> sinceTag = ports.machine().stopwatch();
-        Supplier<Duration> waited = ports.machine().stopwatch();
-        do {
-            Observation seen = observe();
-            Optional<ClusterTag> before = Restoring.withdrawn(restored, seen);
-            if (before.isPresent()) {
-                ports.aws().writeTag(before.get(), seen);
-                sinceTag = ports.machine().stopwatch();
-            }
-            ports.machine().sleep(PAUSE);
-        } while (sinceTag.get().compareTo(TIME_TO_SEE_TAG) < 0 && waited.get().compareTo(request.timeout()) < 0);
-        data.putBack(self.id());
-        data.cleanUp();
-        throw new AdvisedRefusal(
-                ExitCode.REFUSED,
-                "this restore was cancelled, because " + newer
-                        + " has newer data than the plan showed. To lose that data, add " + DataChoice.ACCEPT_LOSS,
-                "To restore it, unless its cluster serves again",
-                Advice.latestOn(newer));
-    }
-
     private void finish(ClusterId restored) throws CommandFailed, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         boolean reminded = false;
-        Observation seen = observe();
+        Observation seen = group.observe();
         while (!Restoring.servesHere(restored, seen)) {
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
                 ports.operator().say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
-            pause(
+            group.pause(
                     waited.get(),
                     "etcd does not serve the restored data. If its unit does not run: systemctl start etcd. Otherwise see its log:"
                             + " journalctl -u etcd. Then run this command again");
-            seen = observe();
+            seen = group.observe();
         }
         endOldAlarms(restored, seen);
         ports.aws().writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
@@ -537,12 +391,5 @@ public final class Restore implements Closeable {
         if (Restoring.hasOldAlarm(restored, seen)) {
             ports.peers().endOldAlarms(seen);
         }
-    }
-
-    private void pause(Duration waited, String why) throws CommandFailed {
-        if (waited.compareTo(request.timeout()) > 0) {
-            throw new CommandFailed(ExitCode.TIMED_OUT, why);
-        }
-        ports.machine().sleep(PAUSE);
     }
 }

@@ -1,0 +1,165 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Advice;
+import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.EtcdTool;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link Restoring} decides. */
+final class Fencing {
+
+    /** After this time the group's tag was not late, but was overwritten by another node. */
+    private static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
+
+    private final GroupWatch group;
+    private final RestorePorts ports;
+    private final Restore.Request request;
+    private final RestoredData data;
+    private final EtcdTool tool;
+    private Optional<RevisionLimit> limit = Optional.empty();
+
+    Fencing(GroupWatch group, RestoredData data, EtcdTool tool) {
+        this.group = group;
+        this.ports = group.ports();
+        this.request = group.request();
+        this.data = data;
+        this.tool = tool;
+    }
+
+    void begin(ClusterId restored, Optional<RevisionLimit> planned, Observation seen) throws CommandFailed {
+        limit = planned;
+        claim(restored, seen);
+    }
+
+    /** Continues with the tag of an interrupted run. */
+    void resume(Observation seen) {
+        limit = seen.tag().flatMap(ClusterTag::limit);
+    }
+
+    /** Returns when the restored cluster may start. The old data of this node must be set aside. */
+    void await(ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (limit.isPresent() && data.keptExceeds(limit.get(), tool)) {
+            cancelOrGiveUp(self.id(), restored, self);
+        }
+        awaitOthers(restored, self);
+    }
+
+    private void claim(ClusterId restored, Observation seen) throws CommandFailed {
+        try {
+            ports.aws()
+                    .writeTag(Restoring.tag(restored, seen, request.replace()).withLimit(limit), seen);
+        } catch (CommandFailed e) {
+            throw new AdvisedRefusal(
+                    e.exitCode(),
+                    e.getMessage() + ". If AWS has applied the tag nevertheless, the group waits for this restore",
+                    "To finish it",
+                    request.exactly());
+        }
+    }
+
+    /** Waits until no other node can start the old cluster any more. */
+    private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> sinceTag = ports.machine().stopwatch();
+        String told = "";
+        Observation seen = group.observe();
+        Restoring.Start start = Restoring.mayStart(restored, seen);
+        int answers = 1;
+        while (!start.isAllowedAfter(answers)) {
+            String instances = String.join(", ", start.instances());
+            String open = switch (start.kind()) {
+                case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
+                case MUST_WAIT -> "these nodes to set their data aside: " + instances;
+                case OVERTAKEN ->
+                    throw new CommandFailed(
+                            ExitCode.REFUSED,
+                            "another restore has begun on " + instances + " and continues there; this one ends");
+                case CANCELLED -> {
+                    if (!request.replace()) {
+                        ports.aws().writeTag(start.before().orElseThrow(), seen);
+                    }
+                    cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
+                    yield told;
+                }
+                case NEWER_DATA -> {
+                    cancelOrGiveUp(new InstanceId(instances), restored, self);
+                    yield told;
+                }
+                case UNTAGGED -> {
+                    if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
+                        cancelOrClaimAgain(restored, self); // Another node has cancelled it.
+                        sinceTag = ports.machine().stopwatch();
+                    }
+                    yield told;
+                }
+            };
+            if (!open.equals(told)) {
+                ports.operator().say("Waiting for " + open);
+                told = open;
+            }
+            group.pause(
+                    waited.get(),
+                    "a node can still start the old cluster. Gave up waiting for " + open
+                            + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
+            seen = group.observe();
+            Restoring.Start next = Restoring.mayStart(restored, seen);
+            answers = next.equals(start) ? answers + 1 : 1;
+            start = next;
+        }
+    }
+
+    private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (request.replace()) {
+            claim(restored, group.requireMayBegin());
+            return;
+        }
+        data.putBack(self.id());
+        data.cleanUp();
+        throw new CommandFailed(
+                ExitCode.REFUSED,
+                "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
+                        + " later writes, add --replace");
+    }
+
+    /** An instance has newer data than the plan showed. Only a repeated command can have accepted that loss. */
+    private void cancelOrGiveUp(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (request.acceptsLoss()) {
+            limit = Optional.empty();
+            claim(restored, group.requireMayBegin());
+            return;
+        }
+        // A node that confirms at this moment writes the restore into the tag again.
+        Supplier<Duration> sinceTag = ports.machine().stopwatch();
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        do {
+            Observation seen = group.observe();
+            Optional<ClusterTag> before = Restoring.withdrawn(restored, seen);
+            if (before.isPresent()) {
+                ports.aws().writeTag(before.get(), seen);
+                sinceTag = ports.machine().stopwatch();
+            }
+            ports.machine().sleep(GroupWatch.PAUSE);
+        } while (sinceTag.get().compareTo(TIME_TO_SEE_TAG) < 0 && waited.get().compareTo(request.timeout()) < 0);
+        data.putBack(self.id());
+        data.cleanUp();
+        throw new AdvisedRefusal(
+                ExitCode.REFUSED,
+                "this restore was cancelled, because " + newer
+                        + " has newer data than the plan showed. To lose that data, add " + DataChoice.ACCEPT_LOSS,
+                "To restore it, unless its cluster serves again",
+                Advice.latestOn(newer));
+    }
+}

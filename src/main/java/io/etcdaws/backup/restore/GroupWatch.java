@@ -1,0 +1,53 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.UnknownFormat;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Observes the group between the steps of a restore, and ends the restore if it may not go on. */
+record GroupWatch(RestorePorts ports, Restore.Request request) {
+
+    static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
+    Observation observe() throws CommandFailed {
+        Observation seen = ports.aws().observe();
+        refuse(UnknownFormat.in(seen));
+        return seen;
+    }
+
+    /** The group as it is now, if a restore may begin in it. */
+    Observation requireMayBegin() throws CommandFailed {
+        Observation seen = observe();
+        refuse(Restoring.mayBegin(seen, request.replace()));
+        requireUnchanged(request.criteria(request.until(), false).whyNodesMayServe(seen));
+        return seen;
+    }
+
+    static void requireUnchanged(Optional<String> news) throws CommandFailed {
+        if (news.isPresent()) {
+            throw new CommandFailed(ExitCode.REFUSED, news.get() + ". Nothing was changed. Run this command again");
+        }
+    }
+
+    static void refuse(Optional<Refuse> refusal) throws CommandFailed {
+        if (refusal.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    refusal.get().reason().why() + "; " + refusal.get().fix());
+        }
+    }
+
+    void pause(Duration waited, String why) throws CommandFailed {
+        if (waited.compareTo(request.timeout()) > 0) {
+            throw new CommandFailed(ExitCode.TIMED_OUT, why);
+        }
+        ports.machine().sleep(PAUSE);
+    }
+}
