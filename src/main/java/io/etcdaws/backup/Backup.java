@@ -218,8 +218,7 @@ public final class Backup {
 
     private Optional<Moment> withoutChanges(Instant time) throws IOException {
         List<SnapshotsOnly.Saved> saved = catalog().readable().stream()
-                .filter(it -> !it.isSuspect() && !it.beforeRestore())
-                .map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy()))
+                .map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy(), !it.isSuspect() && !it.beforeRestore()))
                 .toList();
         Map<ClusterId, Instant> recordedSince = new HashMap<>();
         try {

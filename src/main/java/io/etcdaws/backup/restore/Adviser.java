@@ -111,7 +111,7 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
                         Advice.of(
                                         request.source(),
                                         Moment.atRevision(it.version().revision()),
-                                        request.replace())
+                                        choice.map(DataChoice::advisesReplace).orElse(request.replace()))
                                 .acceptingLoss()));
     }
 

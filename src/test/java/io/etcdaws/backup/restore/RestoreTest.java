@@ -307,6 +307,18 @@ class RestoreTest {
         assertRefused("cannot prove which revision", "latest");
     }
 
+    @Test
+    void aTimeAtWhichALaterClusterMayHaveRecordedNeedsAProof() throws Exception {
+        SnapshotId before = store("etcd", "c1/2026-01-01T000000Z", 8);
+        fake.snapshots
+                .orElseThrow()
+                .changesOf(new ClusterId(0xc2))
+                .write(new ChangeFile(20, 30, before.at().plusSeconds(7200), 0, false), file -> file.write(1));
+        until = Moment.at(before.at().plusSeconds(3600));
+
+        assertRefused("cannot prove which revision", "latest");
+    }
+
     /** Returns the time that the first run has meant. The same words now mean a later snapshot. */
     private Instant interruptARestoreOfARelativeTime() throws IOException {
         Instant meant = store("etcd", "c1/2026-01-01T000000Z", 8).at().plusSeconds(60);

@@ -374,17 +374,22 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         }
         boolean replayed = data.kind() == Kind.CHANGES;
         Advice advice = replayed
-                ? Advice.of(Advice.LATEST, momentOf(data.version()), criteria.replace())
-                : Advice.of(data.name(), Moment.LATEST, criteria.replace());
+                ? Advice.of(Advice.LATEST, momentOf(data.version()), advisesReplace())
+                : Advice.of(data.name(), Moment.LATEST, advisesReplace());
         Criteria exact = new Criteria(
-                !replayed,
-                Moment.atRevision(data.version().revision()),
-                criteria.goesBack(),
-                criteria.replace(),
-                false);
+                !replayed, Moment.atRevision(data.version().revision()), criteria.goesBack(), advisesReplace(), false);
         boolean isRefused = exact.whyNodesMayServe(seen).isPresent()
                 || new DataChoice(exact, known, seen).objection(data).isPresent();
         return isRefused ? advice.acceptingLoss() : advice;
+    }
+
+    /** Whoever wants the latest data must not replace a cluster that has recovered. Only a restore that is under way here still requires the option. */
+    public boolean advisesReplace() {
+        boolean underWay = seen.tag()
+                .flatMap(ClusterTag::restore)
+                .filter(it -> seen.isSelf(it.on()))
+                .isPresent();
+        return criteria.replace() && (criteria.isDeliberate() || underWay);
     }
 
     /** A revision needs no proof, but a later cluster may have the same one. */

@@ -18,8 +18,8 @@ public final class SnapshotsOnly {
     /** The time of a snapshot is read before its data, and is rounded down. A larger difference shows a wrong clock. */
     private static final Duration TO_BEGIN = Duration.ofSeconds(3);
 
-    /** A snapshot that has nothing from after {@code readBy}. */
-    public record Saved(DataVersion version, Instant readBy) {
+    /** A snapshot that has nothing from after {@code readBy}. One that is not usable only shows that its cluster still existed. */
+    public record Saved(DataVersion version, Instant readBy, boolean usable) {
 
         private boolean isBefore(Instant time) {
             return !version.at().isAfter(time) && !readBy.isAfter(time.plus(TO_BEGIN));
@@ -29,14 +29,14 @@ public final class SnapshotsOnly {
     private SnapshotsOnly() {}
 
     /**
-     * Empty if no snapshot is that old, or if the cluster of that time has recorded changes: a gap in them is no reason to take older data.
+     * Empty if no snapshot is that old, or if the cluster of that time may have recorded changes: a gap in them is no reason to take older data.
      *
      * @param recordedSince when each cluster with recorded changes has saved the first of them
      */
     public static Optional<Moment> momentOf(
             Instant time, List<Saved> snapshots, Map<ClusterId, Instant> recordedSince) {
         List<DataVersion> before = snapshots.stream()
-                .filter(it -> it.isBefore(time))
+                .filter(it -> it.usable() && it.isBefore(time))
                 .map(Saved::version)
                 .toList();
         Set<DataVersion> later = snapshots.stream()
@@ -48,8 +48,8 @@ public final class SnapshotsOnly {
                 .flatMap(cluster -> before.stream()
                         .filter(it -> it.isOf(cluster))
                         .max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
-                .filter(last -> recordedSince.values().stream()
-                        .noneMatch(first -> first.isAfter(last.at()) && !first.isAfter(time)))
+                .filter(last -> later.stream().anyMatch(it -> it.cluster().equals(last.cluster()))
+                        || recordedSince.values().stream().noneMatch(last.at()::isBefore))
                 .map(last ->
                         new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
     }

@@ -137,6 +137,8 @@ class DataChoiceTest {
         nodes.putAll(Map.of(2, HANGS, 3, HANGS));
 
         assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
+        replace = true;
+        assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
     }
 
     @Test
