@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.OptionalLong;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.util.ByteString;
 
 /** Writes the content of a file of changes. */
@@ -23,12 +21,8 @@ public final class ChangeWriter implements Closeable {
     private long bytes;
 
     public ChangeWriter(OutputStream to, ClusterId cluster) throws IOException {
-        OutputStream compressed = new GZIPOutputStream(to, BUFFER_BYTES) {
-            {
-                def.setLevel(Deflater.BEST_SPEED);
-            }
-        };
-        out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER_BYTES));
+
+        out = new DataOutputStream(new BufferedOutputStream(new FastGzip(to, BUFFER_BYTES), BUFFER_BYTES));
         out.writeBytes(ChangeFormat.NAME + ChangeFormat.VERSION + "\n");
         out.writeLong(cluster.value());
     }
