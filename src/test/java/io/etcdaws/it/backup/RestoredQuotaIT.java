@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.it.KeyClient;
+import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,17 +47,19 @@ class RestoredQuotaIT extends RecordingTest {
     }
 
     @Test
-    void thePlanSaysThatTheKeysOfALargerClusterDoNotFit() {
-        LabNode large = groupOf(1).serving().node(0);
+    void thePlanSaysThatTheKeysDoNotFitASmallerQuota() {
+        LabNode node = groupOf(1).serving().node(0);
         for (int key = 0; key < 20; key++) {
-            new KeyClient(large).write("key" + key, "x".repeat(1_000_000));
+            new KeyClient(node).write("key" + key, "x".repeat(1_000_000));
         }
         Path file = directory.resolve("large.db");
-        large.run("snapshot", "save", file.toString()).succeeded();
-        LabNode small = groupOf(1, Etcd.CURRENT, QUOTA).serving().node(0).knowingItsData();
+        node.run("snapshot", "save", file.toString()).succeeded();
+        node.killEtcd();
+        node.withEtcdFlag(QUOTA).knowingItsData().startEtcd();
+        LabGroup.awaitHealthy(List.of(node));
 
         assertSays(
-                restore(small, file + " --replace").succeeded(),
+                restore(node, file + " --replace").succeeded(),
                 "the quota in this group is",
                 "the cluster will refuse writes",
                 "--etcd-set ETCD_QUOTA_BACKEND_BYTES=");
