@@ -3,6 +3,7 @@ package io.etcdaws.backup.rules;
 import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
 import java.util.Optional;
 
 /** What the hashes of the other members say about a snapshot. Its checksum cannot show a value that was already wrong on the disk. */
@@ -41,5 +42,19 @@ public sealed interface Confirmation {
                 .findFirst()
                 .<Confirmation>map(it -> new Confirmed(it.member().id()))
                 .orElseGet(() -> new Unconfirmed("no other member gave a hash that could be compared"));
+    }
+
+    /**
+     * A stopped etcd gives no hash, but its files are no better than the snapshot that it sent last.
+     *
+     * @param earlier of the group's snapshots, the newest first
+     */
+    static Confirmation ofStopped(MemberId saver, List<Provenance> earlier) {
+        return earlier.stream()
+                        .filter(it -> it.member().equals(Optional.of(saver)))
+                        .limit(1)
+                        .anyMatch(Provenance::suspect)
+                ? new Refuted()
+                : new Unconfirmed("its etcd was stopped for a shutdown");
     }
 }

@@ -164,13 +164,14 @@ public final class Jobs implements RoundListener {
 
     private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
         try (BackupStore own = parts.store().another()) {
-            Snapshots snapshots = own.snapshots(seen)
-                    .from(
-                            Provenance.of(seen, agreement()),
-                            any -> new Confirmation.Unconfirmed("its etcd was stopped for a shutdown"));
+            Backup backup = new Backup(own.snapshots(seen));
+            List<Provenance> earlier = backup.catalog().readable().stream()
+                    .map(Snapshot::provenance)
+                    .toList();
+            Snapshots snapshots = backup.files()
+                    .from(Provenance.of(seen, agreement()), data -> Confirmation.ofStopped(data.from(), earlier));
             ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
-            return ImmediateSnapshot.saveIfNewer(
-                            snapshots, new Backup(snapshots).trusted(cluster), files::stoppedSnapshot)
+            return ImmediateSnapshot.saveIfNewer(snapshots, backup.trusted(cluster), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
                             + ") from the files of the stopped etcd")
                     .orElse("the last snapshot has all writes of the stopped etcd");

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
@@ -9,6 +10,7 @@ import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,5 +49,18 @@ class ConfirmationTest {
                 .toString();
 
         assertTrue(found.contains(expected), found);
+    }
+
+    @Test
+    void theFilesOfAStoppedMemberAreSuspectIfItsLastSnapshotIs() {
+        Provenance own = Provenance.UNKNOWN.savedBy(Samples.A.id());
+        Provenance other = Provenance.UNKNOWN.savedBy(Samples.B.id());
+
+        assertInstanceOf(
+                Confirmation.Refuted.class,
+                Confirmation.ofStopped(Samples.A.id(), List.of(other, own.asSuspect(), own)));
+        assertInstanceOf(
+                Confirmation.Unconfirmed.class,
+                Confirmation.ofStopped(Samples.A.id(), List.of(other.asSuspect(), own, own.asSuspect())));
     }
 }
