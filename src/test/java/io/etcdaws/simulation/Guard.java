@@ -81,6 +81,7 @@ public enum Guard {
     LATEST_TAKES_THE_CHANGES("backup.rules.restore.DataChoice", "mayBeNewestWithChanges", Permits.FALSE),
 SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectJob", "hasProof", Permits.FALSE),
 ROLLBACK_IS_NOTICED("model.StoppedData", "rolledBackFrom", Permits.EMPTY),
+SHUTDOWN_STOPS_ETCD("model.LastSnapshot", "endsEtcd", Permits.FALSE),
 ETCD_CHECKS_LEARNER("simulation.etcd.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
     /** The value that a guard returns to permit an action. */

@@ -116,7 +116,7 @@ public final class Mutant {
                 then(Kind.OPERATOR_HOST, 0, 0, 2_000, 5, 8).lastingLong();
             case COPIED_DATA_NEVER_STARTS -> then(Kind.COPY_DISK, 1, 0, 5_000);
             case VOTER_STAYS_UNTIL_REPLACED -> then(Kind.REFRESH, 1, 0, 5_000).with(Option.HOOKS);
-            case SHUTDOWN_WAITS_FOR_SNAPSHOT ->
+            case SHUTDOWN_WAITS_FOR_SNAPSHOT, SHUTDOWN_STOPS_ETCD ->
                 then(Kind.SHUT_DOWN, 0, 20_000, 25_000, 40).with(Option.HOOKS, Option.SNAPSHOTS);
             case ONE_ROOT_VOLUME_AT_A_TIME ->
                 then(Kind.REPLACE_ROOT_VOLUMES, 0, 40_000, 60_000).with(Option.HOOKS);

@@ -245,7 +245,7 @@ time.after(1_000, this::everySecond);
     private boolean over() {
         boolean settled = !plan.has(Option.ONE_SHOT)
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
-                : time.now() > plan.quietAt() + 40_000;
+                : time.now() > plan.quietAt() + 40_000 && (mismatch().isEmpty() || recovery.needsPeriodicMode() || recovery.needsOperator());
         // The need may have ended since the last round, for example with an election.
         needsOperator = needsOperator && recovery.needsOperator();
         return quiet && !(settled && operator.isBusy()) && (settled || needsOperator)

@@ -43,8 +43,6 @@ public final class StoreModel {
 
     public boolean wasBehindWithNode;
 
-    /** Whether a terminating node has saved a snapshot. */
-    public boolean hasLastSnapshot;
 
     /** The descriptions whose data is lost. Data that another node uploads under the same name does not match them. */
     public final Set<String> orphans = new HashSet<>();

@@ -70,7 +70,7 @@ public record LifecycleInvariants(Simulation world) {
         }
     }
 
-    /** When the last voter is released in a shutdown, a snapshot has every write that was acknowledged before the shutdown began. */
+    /** When the last voter is released in a shutdown, a snapshot has every write that was acknowledged, also during the shutdown. */
     final class ShutdownSavesAllWrites extends Invariant {
         private final Set<SimulatedInstance> released = new HashSet<>();
         private @Nullable Entry acknowledged;
@@ -78,10 +78,8 @@ public record LifecycleInvariants(Simulation world) {
 
         @Override
         public void acknowledged(Entry entry) {
-            if (world.aws.desired > 0) {
-                acknowledged = entry;
-                acknowledgedAt = world.time.now();
-            }
+            // Only --once can keep etcd stopped, and only known files can be saved.
+if (world.aws.desired > 0 || world.plan.examinesData()) { acknowledged = entry; acknowledgedAt = world.time.now(); }
         }
 
         @Override
@@ -111,13 +109,11 @@ public record LifecycleInvariants(Simulation world) {
                     || world.excuses(
                             Excuse.UNKNOWN_DATA_DIRECTORY,
                             world.recovery.dataUnseen() && machine.bootedAt > acknowledgedAt)
-                    || world.excuses(
-                            Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
+                    || world.excuses( Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
                             world.aws.isTagged(tag -> !tag.names(written.state().cluster())
                                     || tag.restore().isPresent()))
                     || world.excusedBy.wrongAwsAnswer()
-                    || world.excuses(
-                            Excuse.SNAPSHOT_BEHIND, world.plan.steps().size() > 1 && world.store.hasLastSnapshot);
+                    ;
         }
 
         private static boolean isApplied(SimulatedInstance machine, Entry entry) {

@@ -167,7 +167,7 @@ public final class MomentsAreExact extends Invariant {
             found.add(new Mistake("it has a member's wrong values", any -> false, () -> causes.excuseWrongValues(answer)));
         }
         moment.time().ifPresent(time -> {
-            history.missing(answer.cluster, answer.revision, time)
+            history.missing(answer.cluster, answer.revision, time).filter(write -> !isLastSnapshotBefore(time, answer))
                     .ifPresent(write -> found.add(
                             new Mistake("it lacks " + write, write::equals, () -> causes.excuseMissing(answer, write, time))));
             history.surplus(answer.cluster, answer.revision, time)
@@ -176,7 +176,14 @@ public final class MomentsAreExact extends Invariant {
         return found;
     }
 
-    private void count(String command, MomentCounts.Outcome outcome) {
+    /** That is what a time means in a cluster that has only snapshots. */
+private static boolean isLastSnapshotBefore(Instant time, Answer answer) {
+StoredDates stored = answer.question.stored();
+return answer.command.startsWith("restore") && stored.names(answer.cluster).findAny().isEmpty()
+&& stored.trustedSnapshots(answer.cluster).noneMatch(it -> it.revision() > answer.revision && it.at().isBefore(time));
+}
+
+private void count(String command, MomentCounts.Outcome outcome) {
         world.coverage.moments.count(command, world.plan, outcome);
     }
 }

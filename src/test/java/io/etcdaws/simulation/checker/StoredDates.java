@@ -32,8 +32,8 @@ public record StoredDates(Map<String, byte[]> files) {
         return files.entrySet().stream().filter(it -> it.getKey().contains("/" + cluster + "/"));
     }
 
-    Stream<Saved> snapshots(ClusterId cluster) {
-        return of(cluster).filter(it -> it.getKey().endsWith(".json")).map(it -> {
+    Stream<Saved> trustedSnapshots(ClusterId cluster) {
+        return of(cluster).filter(it -> it.getKey().endsWith(".json") && !isSuspect(idOf(it.getKey()))).map(it -> {
             JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
                     .getAsJsonObject();
             return new Saved(
@@ -42,7 +42,10 @@ public record StoredDates(Map<String, byte[]> files) {
         });
     }
 
-    boolean isSavedBy(String description, MemberId member) {
+    /** The id of the snapshot that a file describes. */
+static String idOf(String description) { return description.substring(description.indexOf('/') + 1).replace(".json", ""); }
+
+boolean isSavedBy(String description, MemberId member) {
 byte[] text = files.get(description);
 return text != null && new JsonPrimitive(member.toString()).equals(JsonParser.parseString(new String(text, StandardCharsets.UTF_8)).getAsJsonObject().get("savedBy"));
 }

@@ -55,10 +55,10 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         }
     }
 
-    /** A simulated restore asks for no hashes. */
+    /** A simulated restore asks for no hashes, and an etcd that was stopped for a shutdown gives none. */
     private boolean hasRightMajority() {
         Predicate<SimulatedEtcd> right = it -> it.disk.wrongValues == 0 && world.etcd.healthy(it) && !world.etcd.anyProcess(other -> !world.network.connected(it.address(), other.address()));
-        return world.aws.inGroup().allMatch(it -> it.restore == null) && world.leader().filter(leader -> leader.state().hasQuorumOf(voter -> world.etcd.processesOf(voter.id()).anyMatch(right))).isPresent();
+        return world.aws.desired > 0 && world.aws.inGroup().allMatch(it -> it.restore == null) && world.leader().filter(leader -> leader.state().hasQuorumOf(voter -> world.etcd.processesOf(voter.id()).anyMatch(right))).isPresent();
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     public boolean isPending() { return !outvoted.isEmpty(); }
 
     private void requireMark(String file) {
-        String snapshot = file.substring(file.indexOf('/') + 1).replace(".json", "");
+        String snapshot = StoredDates.idOf(file);
         exposedAt.putIfAbsent(snapshot, world.time.now());
         if (!StoredDates.of(world).isSuspect(snapshot)) {
             throw violated("snapshot " + snapshot + " has wrong values, and is not marked as suspect");

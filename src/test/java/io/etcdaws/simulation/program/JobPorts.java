@@ -117,7 +117,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         return saver.map(real -> (seen, stopped) -> real.save(seen, stopped).whenComplete((saved, failure) -> {
             if (failure == null) {
                 world.note(program.machine.id.value(), saved);
-                world.store.hasLastSnapshot = true;
+                
             } else if (program.alive() && !(failure instanceof IOException || failure instanceof EtcdException)) {
                 broke("the last snapshot: " + failure);
             }
