@@ -71,9 +71,7 @@ world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal
             world.restart(machine, 1_000);
             world.startEtcdLater(machine);
         }
-        if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
-            keepClusterThatReturned();
-        }
+        
         if (machine.restore != null) {
             return;
         }
@@ -86,19 +84,6 @@ world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal
         }
     }
 
-    private void keepClusterThatReturned() {
-        world.leader()
-                .map(leader -> leader.disk.cluster)
-                .filter(world.aws::isGivenUp)
-                .filter(cluster -> world.excuses(
-                        Excuse.GIVEN_UP_CLUSTER_RETURNS,
-                        world.aws.isTagged(tag -> tag.forming() && tag.restore().isEmpty())))
-                .ifPresent(cluster -> {
-                    world.note("operator", "keeps cluster " + cluster + " after all");
-                    world.aws.machines().forEach(machine -> machine.givenUp = Optional.empty());
-                    world.aws.tag(cluster.toString());
-                });
-    }
 
     /**
      * A detached instance cannot read the tag, so its replaced data starts. Waiting nodes ask the operator to

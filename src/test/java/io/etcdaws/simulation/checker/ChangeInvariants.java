@@ -64,14 +64,11 @@ public record ChangeInvariants(Simulation world) {
         @Override
         public void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
 
-            Entry before = Objects.requireNonNull(entry.before());
-            ClusterState state = entry.state();
-            int voters = state.voters().size();
-            boolean growsFromOne =
-                    flight.change() instanceof Add && before.state().voters().size() == 1;
+            ClusterState state = entry.state(); int voters = state.voters().size();
+            
             int healthy = state.countVoters(it -> !isMoved(it, flight, voters) && world.etcd.reaches(leader, it.id()));
             if (healthy < state.quorum()
-                    && !world.excuses(Excuse.JOIN_AS_VOTER, growsFromOne)
+                    
                     && !world.excusedBy.faultSince(flight.blindSince())) {
                 throw violated(flight + " left " + healthy + " healthy of " + voters + " voters");
             }
@@ -426,7 +423,7 @@ public record ChangeInvariants(Simulation world) {
                     || world.excusedBy.faultSince(flight.blindSince())
                     || world.excusedBy.lostProbe(flight.program(), flight.observedSince())
                     || world.excusedBy.wrongAwsAnswer()
-                    || world.excuses(Excuse.SPOT_INTERRUPTION, world.plan.has(Step.Kind.INTERRUPT));
+                    ;
         }
 
         private static boolean isTerminating(SimulatedInstance machine) {

@@ -9,7 +9,6 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -31,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** A group has one cluster, and its nodes write peers files that etcd accepts. */
 public record FormingInvariants(Simulation world) {
@@ -308,22 +306,13 @@ private long changedAt = VirtualTime.NEVER;
                     || world.excusedBy.faultSince(since)
                     || world.excusedBy.pause(program, since)
                     || world.excusedBy.unseenDiskFault(program.machine) || (hadFile.contains(program.machine) && world.excusedBy.unknownDataDirectory())
-                    || world.excuses(Excuse.OUTDATED_PEER, peers.stream().anyMatch(this::isOutdated))
+                    
                     || (!foreign.isEmpty() && world.excusedBy.lostProbe(program, since))
                     // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
                     || world.excuses(Excuse.WRONG_AWS_ANSWER, world.calls.awsMixes && !why.equals(Launcher.DUPLICATE));
         }
 
-        private boolean isOutdated(SimulatedEtcd peer) {
-            return world.etcd.anyProcess(it -> it.leads()
-                    && world.etcd.healthy(it)
-                    && it.disk.cluster.equals(peer.disk.cluster)
-                    && !ids(it).equals(ids(peer)));
-        }
 
-        private static Set<MemberId> ids(SimulatedEtcd process) {
-            return process.disk.members().stream().map(Member::id).collect(Collectors.toSet());
-        }
     }
 
     /** Data of a cluster that the operator gave up never starts again. */

@@ -63,7 +63,7 @@ public record LifecycleInvariants(Simulation world) {
                     && !world.excuses(
                             Excuse.YOUNG_CLUSTER,
                             world.plan.steps().stream().anyMatch(step -> step.at() <= firstAt + SETTLING))
-                    && !world.excuses(Excuse.JOIN_AS_VOTER, world.plan.has(Option.JOIN_AS_VOTER))
+                    
                     && !world.excusedBy.unexaminedData()) {
                 throw violated("the cluster is lost, although every change was announced");
             }

@@ -31,6 +31,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A restore or an undo to any time or revision gives exactly the keys of that moment, or refuses. It checks the data that operators put in
@@ -167,7 +168,7 @@ public final class MomentsAreExact extends Invariant {
             found.add(new Mistake("it has a member's wrong values", any -> false, () -> causes.excuseWrongValues(answer)));
         }
         moment.time().ifPresent(time -> {
-            history.missing(answer.cluster, answer.revision, time).filter(write -> !isLastSnapshotBefore(time, answer))
+            history.missing(answer.cluster, answer.revision, time).filter(write -> !isLastSnapshotBefore(time, answer, write))
                     .ifPresent(write -> found.add(
                             new Mistake("it lacks " + write, write::equals, () -> causes.excuseMissing(answer, write, time))));
             history.surplus(answer.cluster, answer.revision, time)
@@ -177,9 +178,9 @@ public final class MomentsAreExact extends Invariant {
     }
 
     /** That is what a time means in a cluster that has only snapshots. */
-private static boolean isLastSnapshotBefore(Instant time, Answer answer) {
+private static boolean isLastSnapshotBefore(Instant time, Answer answer, Done missing) {
 StoredDates stored = answer.question.stored();
-return answer.command.startsWith("restore") && stored.names(answer.cluster).findAny().isEmpty()
+return answer.command.startsWith("restore") && Stream.concat(stored.names(answer.cluster), stored.names(missing.cluster())).findAny().isEmpty()
 && stored.trustedSnapshots(answer.cluster).noneMatch(it -> it.revision() > answer.revision && it.at().isBefore(time));
 }
 
