@@ -35,7 +35,8 @@ public final class Examiner {
 
     private final EtcdData data;
     private final DataFiles files;
-    private final Path peersFile; private final EntryFile entries;
+    private final Path peersFile;
+    private final EntryFile entries;
     private final Optional<Path> etcdLog;
     private Optional<Reading> reading = Optional.empty();
 
@@ -52,15 +53,19 @@ public final class Examiner {
     public Examiner(EtcdData data, Path peersFile, Optional<Path> etcdLog) {
         this.data = data;
         this.files = data.files();
-        this.peersFile = peersFile; this.entries = new EntryFile(peersFile, files);
+        this.peersFile = peersFile;
+        this.entries = new EntryFile(peersFile, files);
         this.etcdLog = etcdLog;
     }
 
     synchronized boolean hasShortLog() {
-        return readWithNote().filter(StoppedData::hasShortLog).isPresent(); }
+        return readWithNote().filter(StoppedData::hasShortLog).isPresent();
+    }
 
-/** The note is read each time, because an operator deletes it while the start waits. */
-private Optional<StoppedData> readWithNote() { return read().map(it -> it.data.with(entries.read(it.data.of()))); }
+    /** The note is read each time, because an operator deletes it while the start waits. */
+    private Optional<StoppedData> readWithNote() {
+        return read().map(it -> it.data.with(entries.read(it.data.of())));
+    }
 
     /** Only a member has data to examine. */
     public Observation addTo(Observation seen, Policy policy) {
@@ -81,7 +86,9 @@ private Optional<StoppedData> readWithNote() { return read().map(it -> it.data.w
                         .map(own -> new RebuildHistory(peersFile).countBefore(own.member(), now))
                         .orElse(0),
                 files.directory().toFile().getUsableSpace(),
-                stopped.filter(StoppedData::hasShortLog).isPresent(), stopped.flatMap(StoppedData::rolledBackFrom), latest,
+                stopped.filter(StoppedData::hasShortLog).isPresent(),
+                stopped.flatMap(StoppedData::rolledBackFrom),
+                latest,
                 new StartLock(peersFile).startedSinceBoot(now));
     }
 
@@ -128,9 +135,11 @@ private Optional<StoppedData> readWithNote() { return read().map(it -> it.data.w
             if (now.isPresent()) {
                 StoppedData stopped = now.get().data;
                 new LastStart(stopped.of().member().toString(), stopped.logged(), now.get().stamp, trial)
-                        .write(peersFile); } else if (data.inspect().directory().isEmpty()) {
-// A cluster that forms again can have the same ids.
-entries.delete(); }
+                        .write(peersFile);
+            } else if (data.inspect().directory().isEmpty()) {
+                // A cluster that forms again can have the same ids.
+                entries.delete();
+            }
         } catch (IOException e) {
             // etcd must start anyway. A rebuild would need to write here, too.
         }
@@ -175,7 +184,8 @@ entries.delete(); }
         } catch (DamagedSnapshot | NoSuchFileException e) {
             // etcd judges that.
         }
-        return new StoppedData(own, files.lastEntry(), applied, version, applied == 0 && files.mayLackMount(), Optional.empty());
+        return new StoppedData(
+                own, files.lastEntry(), applied, version, applied == 0 && files.mayLackMount(), Optional.empty());
     }
 
     private Optional<Identity> identity() {

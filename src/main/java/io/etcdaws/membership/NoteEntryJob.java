@@ -44,10 +44,13 @@ public record NoteEntryJob(JobParts parts, EntryStore store) implements Job<Note
         Observation seen = occasion.seen();
         boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own && own.api() == PeerState.Api.V2;
         boolean mayRun = seen.dataDirectory().holdsData() || seen.ownEtcd() instanceof PeerState.Serving;
-        return Work.when(mayRun && !lacksV3 && occasion.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
-            State after = new State(noteIfChanged(state.stamp(), seen), parts.clock().instant().plus(BETWEEN_NOTES));
-            return before -> after;
-        });
+        return Work.when(
+                mayRun && !lacksV3 && occasion.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
+                    State after = new State(
+                            noteIfChanged(state.stamp(), seen),
+                            parts.clock().instant().plus(BETWEEN_NOTES));
+                    return before -> after;
+                });
     }
 
     /** An idle member costs no request and no write. Returns the stamp of the data at the last note. */

@@ -22,7 +22,8 @@ public record Examination(
         Optional<String> etcdError,
         int rebuilds,
         long freeBytes,
-        boolean shortLog, Optional<StoppedData.Noted> rolledBackFrom,
+        boolean shortLog,
+        Optional<StoppedData.Noted> rolledBackFrom,
         Optional<Trial> trial,
         boolean startedByOnce) {
     public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
@@ -72,6 +73,7 @@ public record Examination(
 
     /** These findings with another proof, unless they have one. */
     public Examination orElse(Optional<Flaw> other) {
-        return new Examination(flaw.or(() -> other), etcdError, rebuilds, freeBytes, shortLog, rolledBackFrom, trial, startedByOnce);
+        return new Examination(
+                flaw.or(() -> other), etcdError, rebuilds, freeBytes, shortLog, rolledBackFrom, trial, startedByOnce);
     }
 }

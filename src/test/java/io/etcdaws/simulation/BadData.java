@@ -83,9 +83,11 @@ public final class BadData {
         }
     }
 
-    public boolean hasChangedValues() { return changedValues > 0; }
+    public boolean hasChangedValues() {
+        return changedValues > 0;
+    }
 
-public static boolean isBad(DataDisk data) {
+    public static boolean isBad(DataDisk data) {
         return data.damaged || data.hasLostEntries() || data.wrongValues != 0;
     }
 

@@ -54,9 +54,9 @@ public final class Clients {
         return written.thenAccept(entry -> {
             Receipt receipt = new Receipt(entry.state().keys().revision(), world.time.instant());
             Write answered = new Write(via.disk.cluster, values, sentAt, Optional.of(receipt));
-writes.set(number, answered);
-world.losses.add(answered, entry);
-world.each(invariant -> invariant.acknowledged(entry));
+            writes.set(number, answered);
+            world.losses.add(answered, entry);
+            world.each(invariant -> invariant.acknowledged(entry));
         });
     }
 }

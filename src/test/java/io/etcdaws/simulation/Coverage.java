@@ -31,8 +31,8 @@ public final class Coverage {
     private final Map<Excuse, Long> excused = new ConcurrentHashMap<>();
 
     /** How many of them had the shipped shape. */
-private final Map<Excuse, Long> excusedShipped = new ConcurrentHashMap<>();
-/** The lowest seed that needed each excuse. */
+    private final Map<Excuse, Long> excusedShipped = new ConcurrentHashMap<>();
+    /** The lowest seed that needed each excuse. */
     private final Map<Excuse, Long> samples = new ConcurrentHashMap<>();
 
     /** How often each job ran, and what the jobs did. */
@@ -40,7 +40,8 @@ private final Map<Excuse, Long> excusedShipped = new ConcurrentHashMap<>();
 
     public final MomentCounts moments = new MomentCounts();
     final LongAdder schedules = new LongAdder();
-    final LongAdder shipped = new LongAdder(); final LongAdder rounds = new LongAdder();
+    final LongAdder shipped = new LongAdder();
+    final LongAdder rounds = new LongAdder();
 
     /** The probes that only asked for a peer's status. */
     public final LongAdder rechecks = new LongAdder();
@@ -70,7 +71,8 @@ private final Map<Excuse, Long> excusedShipped = new ConcurrentHashMap<>();
         work.merge(what, 1L, Long::sum);
     }
 
-    void excused(Excuse excuse, long seed, Plan plan) { excusedShipped.merge(excuse, plan.isShipped() ? 1L : 0L, Long::sum);
+    void excused(Excuse excuse, long seed, Plan plan) {
+        excusedShipped.merge(excuse, plan.isShipped() ? 1L : 0L, Long::sum);
         excused.merge(excuse, 1L, Long::sum);
         samples.merge(excuse, seed, Math::min);
     }
@@ -105,10 +107,15 @@ private final Map<Excuse, Long> excusedShipped = new ConcurrentHashMap<>();
                     "  %9s %9s  %s%n", fired.getOrDefault(guard, 0L), prevented.getOrDefault(guard, 0L), guard);
         }
         moments.print();
-        System.out.println("how many schedules needed each excuse, how many of the " + shipped + " with the shipped shape, and one seed:");
+        System.out.println("how many schedules needed each excuse, how many of the " + shipped
+                + " with the shipped shape, and one seed:");
         for (Excuse excuse : Excuse.values()) {
             System.out.printf(
-                    "  %9s %9s %9s  %s%n", excused.getOrDefault(excuse, 0L), excusedShipped.getOrDefault(excuse, 0L), Objects.toString(samples.get(excuse), "-"), excuse);
+                    "  %9s %9s %9s  %s%n",
+                    excused.getOrDefault(excuse, 0L),
+                    excusedShipped.getOrDefault(excuse, 0L),
+                    Objects.toString(samples.get(excuse), "-"),
+                    excuse);
         }
     }
 }

@@ -28,9 +28,16 @@ public final class DiskFaults {
      * @param after its end after the fault
      * @param evident whether periodic mode had the time to note an entry that the fault took
      */
-    private record Fault(Kind kind, SimulatedInstance machine, Optional<MemberId> member, Optional<Entry> before, Optional<Entry> after, boolean evident) {
+    private record Fault(
+            Kind kind,
+            SimulatedInstance machine,
+            Optional<MemberId> member,
+            Optional<Entry> before,
+            Optional<Entry> after,
+            boolean evident) {
         boolean took(Entry entry) {
-            return before.filter(it -> it.holds(entry)).isPresent() && after.filter(it -> it.holds(entry)).isEmpty();
+            return before.filter(it -> it.holds(entry)).isPresent()
+                    && after.filter(it -> it.holds(entry)).isEmpty();
         }
     }
 
@@ -41,9 +48,13 @@ public final class DiskFaults {
     private final Map<SimulatedInstance, List<Applied>> watched = new HashMap<>();
     private final Map<SimulatedInstance, Applied> evident = new HashMap<>();
 
-    DiskFaults(Simulation world) { this.world = world; }
+    DiskFaults(Simulation world) {
+        this.world = world;
+    }
 
-    void lose(SimulatedInstance machine) { replace(Kind.LOSE_DISK, machine, null); }
+    void lose(SimulatedInstance machine) {
+        replace(Kind.LOSE_DISK, machine, null);
+    }
 
     void copy(DataDisk original, SimulatedInstance to) {
         DataDisk copy = original.copy();
@@ -53,7 +64,9 @@ public final class DiskFaults {
 
     void rollBack(SimulatedInstance machine, DataDisk earlier) {
         world.note("world", "the disk of " + machine + " is rolled back to " + earlier.last);
-        earlier.rolledBackFrom = machine.data != null && machine.hasDataOf(earlier.self) ? Math.max(machine.data.lastIndex(), machine.data.rolledBackFrom) : Integer.MAX_VALUE;
+        earlier.rolledBackFrom = machine.data != null && machine.hasDataOf(earlier.self)
+                ? Math.max(machine.data.lastIndex(), machine.data.rolledBackFrom)
+                : Integer.MAX_VALUE;
         replace(Kind.ROLL_BACK_DISK, machine, earlier);
     }
 
@@ -62,8 +75,16 @@ public final class DiskFaults {
         Optional<DataDisk> same = Optional.ofNullable(next).filter(it -> machine.hasDataOf(it.self));
         Applied known = evident.remove(machine);
         watched.remove(machine);
-        faults.add(new Fault(kind, machine, old.map(it -> it.self), old.map(it -> it.last), same.map(it -> it.last),
-            known != null && world.plan.examinesData() && same.filter(it -> it.self.equals(known.member) && it.lastIndex() < known.index).isPresent()));
+        faults.add(new Fault(
+                kind,
+                machine,
+                old.map(it -> it.self),
+                old.map(it -> it.last),
+                same.map(it -> it.last),
+                known != null
+                        && world.plan.examinesData()
+                        && same.filter(it -> it.self.equals(known.member) && it.lastIndex() < known.index)
+                                .isPresent()));
         machine.data = next;
     }
 
@@ -76,7 +97,8 @@ public final class DiskFaults {
         }
         long now = world.time.now();
         List<Applied> seen = watched.computeIfAbsent(machine, any -> new ArrayList<>());
-        seen.add(new Applied(process.self(), Objects.requireNonNull(process.disk.committed).index(), now));
+        seen.add(new Applied(
+                process.self(), Objects.requireNonNull(process.disk.committed).index(), now));
         if (seen.removeIf(it -> it.at < now - RECOVERED_AFTER)) {
             seen.stream().filter(it -> it.at <= now - NOTED_AFTER).forEach(it -> evident.put(machine, it));
         }
@@ -86,11 +108,17 @@ public final class DiskFaults {
         return faults.stream().anyMatch(it -> it.machine == machine && it.kind == Kind.LOSE_DISK);
     }
 
-    public boolean touched(SimulatedInstance machine) { return faults.stream().anyMatch(it -> it.machine == machine); }
+    public boolean touched(SimulatedInstance machine) {
+        return faults.stream().anyMatch(it -> it.machine == machine);
+    }
 
-    public boolean touched(MemberId member) { return faults.stream().anyMatch(it -> it.member.equals(Optional.of(member))); }
+    public boolean touched(MemberId member) {
+        return faults.stream().anyMatch(it -> it.member.equals(Optional.of(member)));
+    }
 
-    public boolean took(Entry entry) { return faults.stream().anyMatch(it -> it.took(entry)); }
+    public boolean took(Entry entry) {
+        return faults.stream().anyMatch(it -> it.took(entry));
+    }
 
     /** Whether a rollback took the entry before periodic mode could note any that it took. */
     public boolean rolledBackUnnoticed(Entry entry) {

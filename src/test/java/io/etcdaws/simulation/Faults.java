@@ -168,15 +168,17 @@ final class Faults {
                     FRAGMENT,
                     SLOW_DISK -> new JobFaults(world).apply(step, machine);
             case LOSE_ALL -> machines.forEach(aws::terminate);
-case LOSE_MAJORITY -> {
-majorityWithout(machine, machines).forEach(aws::terminate);
-machines.stream().filter(it -> it.runs() && step.amount() % 2 == 1).forEach(world::reboot);
-}
-case HANG_MAJORITY -> {
-majorityWithout(machine, machines).forEach(other -> freeze(other, millis));
-world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));
-}
-case ROLL_BACK_NEEDED_DISK, LOSE_LOG_END, LOG_WRITE_HANGS, BREAK_SETUP, MOVE_DATA_AWAY ->
+            case LOSE_MAJORITY -> {
+                majorityWithout(machine, machines).forEach(aws::terminate);
+                machines.stream()
+                        .filter(it -> it.runs() && step.amount() % 2 == 1)
+                        .forEach(world::reboot);
+            }
+            case HANG_MAJORITY -> {
+                majorityWithout(machine, machines).forEach(other -> freeze(other, millis));
+                world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));
+            }
+            case ROLL_BACK_NEEDED_DISK, LOSE_LOG_END, LOG_WRITE_HANGS, BREAK_SETUP, MOVE_DATA_AWAY ->
                 new StartFaults(world).apply(step, machine);
             case DAMAGE, DIVERGE, SPOIL_DURING_REPLACEMENT, CORRUPT_ALARM ->
                 world.badData.apply(step, machine, machines.get((step.who() + 1) % machines.size()));
@@ -184,14 +186,18 @@ case ROLL_BACK_NEEDED_DISK, LOSE_LOG_END, LOG_WRITE_HANGS, BREAK_SETUP, MOVE_DAT
     }
 
     private static List<SimulatedInstance> majorityWithout(SimulatedInstance spared, List<SimulatedInstance> machines) {
-return machines.stream().filter(it -> it != spared).limit(machines.size() / 2 + 1).toList();
-}
+        return machines.stream()
+                .filter(it -> it != spared)
+                .limit(machines.size() / 2 + 1)
+                .toList();
+    }
 
-private void loseDisk(SimulatedInstance machine, boolean withPeersFile) {
+    private void loseDisk(SimulatedInstance machine, boolean withPeersFile) {
         world.diskFaults.lose(machine);
         machine.files = null;
         machine.setAside.clear();
-        machine.peersFile = withPeersFile ? null : machine.peersFile; machine.notedEntry = withPeersFile ? Map.of() : machine.notedEntry;
+        machine.peersFile = withPeersFile ? null : machine.peersFile;
+        machine.notedEntry = withPeersFile ? Map.of() : machine.notedEntry;
         world.reboot(machine);
     }
 

@@ -79,10 +79,10 @@ public enum Guard {
     RESTORE_REFUSES_A_MISSING_FILE("backup.rules.restore.Moment", "isBeyond", Permits.FALSE),
     UNDO_SKIPS_NO_REVISION("backup.rules.ChangeFile", "continues", Permits.TRUE),
     LATEST_TAKES_THE_CHANGES("backup.rules.restore.DataChoice", "mayBeNewestWithChanges", Permits.FALSE),
-SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectJob", "hasProof", Permits.FALSE),
-ROLLBACK_IS_NOTICED("model.StoppedData", "rolledBackFrom", Permits.EMPTY),
-SHUTDOWN_STOPS_ETCD("model.LastSnapshot", "endsEtcd", Permits.FALSE),
-ETCD_CHECKS_LEARNER("simulation.etcd.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
+    SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectJob", "hasProof", Permits.FALSE),
+    ROLLBACK_IS_NOTICED("model.StoppedData", "rolledBackFrom", Permits.EMPTY),
+    SHUTDOWN_STOPS_ETCD("model.LastSnapshot", "endsEtcd", Permits.FALSE),
+    ETCD_CHECKS_LEARNER("simulation.etcd.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
     /** The value that a guard returns to permit an action. */
     enum Permits {

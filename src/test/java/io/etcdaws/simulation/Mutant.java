@@ -227,10 +227,18 @@ public final class Mutant {
                         .then(Kind.LOSE_FILE, 0, 20_000, 45_000, 1, 40)
                         .with(Option.RECORDING)
                         .caughtBy("MomentsAreExact");
-            case LATEST_TAKES_THE_CHANGES -> then(Kind.LOSE_ALL, 0, 30_000, 60_000).with(Option.HOOKS, Option.RECORDING).caughtBy("LossCostsSeconds");
-case SUSPECT_SNAPSHOTS_ARE_MARKED -> then(Kind.FREEZE_ETCD, 2, 15_000, 20_000, 40).then(Kind.DIVERGE, 0, 20_000, 50_000).with(Option.RECORDING).caughtBy("WrongSnapshotsAreMarked");
-case ROLLBACK_IS_NOTICED -> then(Kind.ROLL_BACK_NEEDED_DISK, 1, 10_000, 20_000, 30).caughtBy("NoWriteIsLost");
-case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
+            case LATEST_TAKES_THE_CHANGES ->
+                then(Kind.LOSE_ALL, 0, 30_000, 60_000)
+                        .with(Option.HOOKS, Option.RECORDING)
+                        .caughtBy("LossCostsSeconds");
+            case SUSPECT_SNAPSHOTS_ARE_MARKED ->
+                then(Kind.FREEZE_ETCD, 2, 15_000, 20_000, 40)
+                        .then(Kind.DIVERGE, 0, 20_000, 50_000)
+                        .with(Option.RECORDING)
+                        .caughtBy("WrongSnapshotsAreMarked");
+            case ROLLBACK_IS_NOTICED ->
+                then(Kind.ROLL_BACK_NEEDED_DISK, 1, 10_000, 20_000, 30).caughtBy("NoWriteIsLost");
+            case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };
     }

@@ -17,37 +17,59 @@ import java.util.Optional;
 
 /** Models an operator who fixes the problems that the program reports but cannot fix. Each repair but a restore counts as an excuse. */
 public final class Operator {
-/** In milliseconds: the least time before a restore, and between two attempts. */
-private static final long TO_REACT = 20_000;
+    /** In milliseconds: the least time before a restore, and between two attempts. */
+    private static final long TO_REACT = 20_000;
 
-private final Simulation world;
-private long busyUntil;
-private int attempts;
+    private final Simulation world;
+    private long busyUntil;
+    private int attempts;
 
-Operator(Simulation world) { this.world = world; }
+    Operator(Simulation world) {
+        this.world = world;
+    }
 
-public void staysBusyFor(long millis) { busyUntil = Math.max(busyUntil, world.time.now() + millis); }
+    public void staysBusyFor(long millis) {
+        busyUntil = Math.max(busyUntil, world.time.now() + millis);
+    }
 
-boolean isBusy() { return world.time.now() <= busyUntil || world.aws.inGroup().anyMatch(it -> it.restore != null); }
+    boolean isBusy() {
+        return world.time.now() <= busyUntil || world.aws.inGroup().anyMatch(it -> it.restore != null);
+    }
 
-/** Follows the runbook after all faults have stopped: finishes an interrupted restore, or restores the latest data on any node. */
-void restoreLostCluster() {
-if (!world.quiet) { return; }
-if (isBusy()) { staysBusyFor(0); }
-if (world.time.now() < Math.max(busyUntil, world.plan.quietAt()) + TO_REACT || !world.recovery.needsRestore()) { return; }
-if (attempts++ > 0) { terminateOldMembersOutside(); }
-List<SimulatedInstance> nodes = world.aws.inGroup().filter(SimulatedInstance::runs).toList();
-Optional<InstanceId> begunOn = world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
-if (!nodes.isEmpty()) {
-RestoreRun.latest(world, begunOn.flatMap(world.aws::machine).filter(nodes::contains).orElseGet(() -> nodes.get(world.random.nextInt(nodes.size()))));
-}
-staysBusyFor(0);
-}
+    /** Follows the runbook after all faults have stopped: finishes an interrupted restore, or restores the latest data on any node. */
+    void restoreLostCluster() {
+        if (!world.quiet) {
+            return;
+        }
+        if (isBusy()) {
+            staysBusyFor(0);
+        }
+        if (world.time.now() < Math.max(busyUntil, world.plan.quietAt()) + TO_REACT || !world.recovery.needsRestore()) {
+            return;
+        }
+        if (attempts++ > 0) {
+            terminateOldMembersOutside();
+        }
+        List<SimulatedInstance> nodes =
+                world.aws.inGroup().filter(SimulatedInstance::runs).toList();
+        Optional<InstanceId> begunOn =
+                world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
+        if (!nodes.isEmpty()) {
+            RestoreRun.latest(
+                    world,
+                    begunOn.flatMap(world.aws::machine)
+                            .filter(nodes::contains)
+                            .orElseGet(() -> nodes.get(world.random.nextInt(nodes.size()))));
+        }
+        staysBusyFor(0);
+    }
 
-/** A restore refuses while they could bring the old cluster back. */
-private void terminateOldMembersOutside() {
-world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal() && world.excusedBy.beingOutside(it)).forEach(world.aws::terminate);
-}
+    /** A restore refuses while they could bring the old cluster back. */
+    private void terminateOldMembersOutside() {
+        world.aws.machines().stream()
+                .filter(it -> it.data != null && !it.state.terminal() && world.excusedBy.beingOutside(it))
+                .forEach(world.aws::terminate);
+    }
 
     void react(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
         if (decision.reason().rule() == Rule.JOIN_CLUSTER && world.time.now() > world.plan.quietAt() + 60_000) {
@@ -63,7 +85,9 @@ world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal
         if (!stuck || world.time.now() <= world.plan.quietAt() + 20_000) {
             return;
         }
-        if (world.excuses(Excuse.MAJORITY_LOST, world.recovery.isAllLost() && !world.recovery.needsRestore() && machine.givenUp.isEmpty())) {
+        if (world.excuses(
+                Excuse.MAJORITY_LOST,
+                world.recovery.isAllLost() && !world.recovery.needsRestore() && machine.givenUp.isEmpty())) {
             String cluster = world.aws.tag.orElseThrow().cluster();
             world.note("operator", "gives up cluster " + cluster + " on " + machine.id);
             machine.givenUp = Optional.of(cluster);
@@ -71,11 +95,11 @@ world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal
             world.restart(machine, 1_000);
             world.startEtcdLater(machine);
         }
-        
+
         if (machine.restore != null) {
             return;
         }
-        
+
         if (machine.data != null && isForeign(machine, machine.data)) {
             world.note(
                     "operator", "stops etcd on " + machine.id + ", moves its data away, and starts the program anew");
@@ -83,7 +107,6 @@ world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal
             world.reboot(machine);
         }
     }
-
 
     /**
      * A detached instance cannot read the tag, so its replaced data starts. Waiting nodes ask the operator to
@@ -96,11 +119,15 @@ world.aws.machines().stream().filter(it -> it.data != null && !it.state.terminal
                 .forEach(world.aws::terminate);
     }
 
-
     /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
     private boolean isForeign(SimulatedInstance machine, DataDisk data) {
         Optional<DataDisk> leading = world.leader().map(leader -> leader.disk);
-        return world.excuses(Excuse.ROLLED_BACK_DISK, data.isRolledBack() && leading.isPresent() && (!world.plan.hasPackagedUnits() || world.time.now() > world.plan.quietAt() + 120_000))
+        return world.excuses(
+                        Excuse.ROLLED_BACK_DISK,
+                        data.isRolledBack()
+                                && leading.isPresent()
+                                && (!world.plan.hasPackagedUnits()
+                                        || world.time.now() > world.plan.quietAt() + 120_000))
                 || world.excuses(Excuse.COPY_STAYS_DOWN, machine.holdsCopy())
                 || world.excuses(
                         Excuse.DATA_OF_OTHER_CLUSTER,

@@ -24,10 +24,16 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
     private static final List<Step.Kind> KINDS = List.copyOf(EnumSet.range(Step.Kind.CRASH, Step.Kind.CORRUPT_ALARM));
     private static final List<Step.Kind> KINDS_OF_JOBS =
             List.copyOf(EnumSet.range(Step.Kind.STORE_REFUSES, Step.Kind.SLOW_DISK));
-private static final List<Step.Kind> LOSSES = List.copyOf(EnumSet.range(Step.Kind.LOSE_ALL, Step.Kind.ROLL_BACK_NEEDED_DISK));
-private static final Set<Option> SHIPPED = Set.of(Option.HOOKS, Option.RECORDING);
-private static final Set<Option> NOT_SHIPPED = Set.of(Option.ONE_SHOT, Option.JOIN_AS_VOTER, Option.DATA_DIRECTORY_UNKNOWN, Option.STARTS_WITHOUT_DECISION, Option.DNS_NAMES);
-private static final int FEWEST_SHIPPED_NODES = 3;
+    private static final List<Step.Kind> LOSSES =
+            List.copyOf(EnumSet.range(Step.Kind.LOSE_ALL, Step.Kind.ROLL_BACK_NEEDED_DISK));
+    private static final Set<Option> SHIPPED = Set.of(Option.HOOKS, Option.RECORDING);
+    private static final Set<Option> NOT_SHIPPED = Set.of(
+            Option.ONE_SHOT,
+            Option.JOIN_AS_VOTER,
+            Option.DATA_DIRECTORY_UNKNOWN,
+            Option.STARTS_WITHOUT_DECISION,
+            Option.DNS_NAMES);
+    private static final int FEWEST_SHIPPED_NODES = 3;
     private static final List<Step.Kind> LATE_KINDS =
             List.copyOf(EnumSet.range(Step.Kind.RESTORE_BY_HAND, Step.Kind.DIVERGE_AFTER_COMPACT_ZERO));
     private static final int MOST_STEPS_OF_JOBS = 4;
@@ -92,14 +98,18 @@ private static final int FEWEST_SHIPPED_NODES = 3;
     }
 
     /** The plan that a seed stands for. An even seed has the shipped shape, if the range of nodes allows that. */
-static Plan of(long seed, int fewest, int most) {
-boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
-return shipped ? draw(seed, Math.max(fewest, FEWEST_SHIPPED_NODES), most, true) : ofAnyShape(seed, fewest, most);
-}
+    static Plan of(long seed, int fewest, int most) {
+        boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
+        return shipped
+                ? draw(seed, Math.max(fewest, FEWEST_SHIPPED_NODES), most, true)
+                : ofAnyShape(seed, fewest, most);
+    }
 
-static Plan ofAnyShape(long seed, int fewest, int most) { return draw(seed, fewest, most, false); }
+    static Plan ofAnyShape(long seed, int fewest, int most) {
+        return draw(seed, fewest, most, false);
+    }
 
-private static Plan draw(long seed, int fewest, int most, boolean shipped) {
+    private static Plan draw(long seed, int fewest, int most, boolean shipped) {
         SplittableRandom random = new SplittableRandom(seed);
         long spread = random.nextInt(3) == 0 ? EARLY : EARLY + SPREAD;
         int count = random.nextInt(MOST_STEPS + 1);
@@ -114,8 +124,11 @@ private static Plan draw(long seed, int fewest, int most, boolean shipped) {
         Version version = VERSIONS.get(random.nextInt(VERSIONS.size()));
         Set<Option> options = EnumSet.allOf(Option.class);
         options.removeIf(option -> random.nextInt(option.oneIn) != 0);
-        if (shipped) { options.addAll(SHIPPED); options.removeAll(NOT_SHIPPED); }
-long quietAt = count == 0 ? EARLY : spread + AFTER;
+        if (shipped) {
+            options.addAll(SHIPPED);
+            options.removeAll(NOT_SHIPPED);
+        }
+        long quietAt = count == 0 ? EARLY : spread + AFTER;
         // Drawn last, so that a seed keeps its other faults when one is added here.
         for (int left = options.contains(Option.RECORDING) ? random.nextInt(MOST_STEPS_OF_JOBS + 1) : 0;
                 left > 0;
@@ -134,17 +147,28 @@ long quietAt = count == 0 ? EARLY : spread + AFTER;
             quietAt = Math.max(quietAt, EARLY + SPREAD + AFTER);
         }
         if (shipped && random.nextInt(3) == 0) {
-Step.Kind kind = LOSSES.get(random.nextInt(LOSSES.size()));
-steps.add(new Step(random.nextLong(2 * EARLY, SPREAD_OF_JOBS * 3 / 4), kind, random.nextInt(nodes), 1 + random.nextInt(40)));
-quietAt = SPREAD_OF_JOBS;
-}
-return new Plan(runSeed, nodes, version, options, steps, quietAt); }
+            Step.Kind kind = LOSSES.get(random.nextInt(LOSSES.size()));
+            steps.add(new Step(
+                    random.nextLong(2 * EARLY, SPREAD_OF_JOBS * 3 / 4),
+                    kind,
+                    random.nextInt(nodes),
+                    1 + random.nextInt(40)));
+            quietAt = SPREAD_OF_JOBS;
+        }
+        return new Plan(runSeed, nodes, version, options, steps, quietAt);
+    }
 
-/** Whether the group is like that of the templates: three or more nodes, hooks, recording, and the packaged units. */
-public boolean isShipped() { return nodes >= FEWEST_SHIPPED_NODES && options.containsAll(SHIPPED) && Collections.disjoint(options, NOT_SHIPPED); }
+    /** Whether the group is like that of the templates: three or more nodes, hooks, recording, and the packaged units. */
+    public boolean isShipped() {
+        return nodes >= FEWEST_SHIPPED_NODES
+                && options.containsAll(SHIPPED)
+                && Collections.disjoint(options, NOT_SHIPPED);
+    }
 
-/** Whether the nodes run {@code --once} and periodic mode, and know the data directory. A restore relies on that. */
-public boolean hasPackagedUnits() { return examinesData() && !has(Option.ONE_SHOT); }
+    /** Whether the nodes run {@code --once} and periodic mode, and know the data directory. A restore relies on that. */
+    public boolean hasPackagedUnits() {
+        return examinesData() && !has(Option.ONE_SHOT);
+    }
 
     /** Whether the program can read etcd's data directory. */
     public boolean dataSeen() {

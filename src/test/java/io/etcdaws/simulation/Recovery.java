@@ -34,7 +34,6 @@ public final class Recovery {
         this.world = world;
     }
 
-
     /**
      * Whether so many machines or disks were lost that no cluster can regain quorum without an operator. etcd is not
      * restarted on machines outside the group.
@@ -71,8 +70,10 @@ public final class Recovery {
 
     /** Whether a machine has a member's data intact. A copy does not count, because it never starts. */
     private static boolean isIntact(SimulatedInstance machine, Member member) {
-        return machine.hasData(data ->
-                        data.self.equals(member.id()) && !data.isRolledBack() && !data.damaged && !data.hasLostEntries())
+        return machine.hasData(data -> data.self.equals(member.id())
+                        && !data.isRolledBack()
+                        && !data.damaged
+                        && !data.hasLostEntries())
                 && !machine.holdsCopy();
     }
 
@@ -97,16 +98,30 @@ public final class Recovery {
     }
 
     /** Whether a restore was interrupted, or the cluster is lost and has left data to restore. No excuse ends such a schedule. */
-boolean needsRestore() {
-if (!world.plan.hasPackagedUnits()) { return false; }
-boolean hasData = world.store.hasSnapshot() || world.aws.inGroup().anyMatch(it -> it.runs() && !it.holdsCopy() && it.hasData(data -> data.decided() && !data.damaged));
-boolean interrupted = world.aws.isTagged(tag -> tag.restore().isPresent());
-return (interrupted && world.aws.inGroup().anyMatch(it -> it.runs() && (it.unfinished.isPresent() || !it.setAside.isEmpty())))
-|| (hasData && (interrupted || (world.leader().isEmpty() && (dataWereLost() || quorumNeedsShortLog() || isAllLost()))));
-}
+    boolean needsRestore() {
+        if (!world.plan.hasPackagedUnits()) {
+            return false;
+        }
+        boolean hasData = world.store.hasSnapshot()
+                || world.aws
+                        .inGroup()
+                        .anyMatch(it ->
+                                it.runs() && !it.holdsCopy() && it.hasData(data -> data.decided() && !data.damaged));
+        boolean interrupted = world.aws.isTagged(tag -> tag.restore().isPresent());
+        return (interrupted
+                        && world.aws
+                                .inGroup()
+                                .anyMatch(it -> it.runs() && (it.unfinished.isPresent() || !it.setAside.isEmpty())))
+                || (hasData
+                        && (interrupted
+                                || (world.leader().isEmpty()
+                                        && (dataWereLost() || quorumNeedsShortLog() || isAllLost()))));
+    }
 
-public Optional<Excuse> whyOperatorIsNeeded() {
-if (needsRestore()) { return Optional.empty(); }
+    public Optional<Excuse> whyOperatorIsNeeded() {
+        if (needsRestore()) {
+            return Optional.empty();
+        }
         boolean down = world.leader().isEmpty();
         return Excuse.FOUNDERS_GONE
                 .when(down && initialClusterCannotForm())
@@ -144,7 +159,6 @@ if (needsRestore()) { return Optional.empty(); }
                                 .anyMatch(member -> member.isAt(old)));
     }
 
-
     /**
      * One-shot runs do not tag the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
      * unreadable data, or an etcd start delayed by a full disk or a hung program.
@@ -157,11 +171,19 @@ if (needsRestore()) { return Optional.empty(); }
                         || !world.calls.awsIsAccurate());
     }
 
-/** Whether a node whose unreadable disk was lost, copied or rolled back has not recovered from that. */
-private boolean diskLostUnseen() {
-return !world.plan.dataSeen() && (world.aws.inGroup().filter(it -> it.runs() && world.diskFaults.touched(it)).anyMatch(it -> it.etcd == null || it.etcd.disk.original != null || !world.etcd.healthy(it.etcd))
-|| members().anyMatch(it -> world.diskFaults.touched(it.id()) && world.etcd.processesOf(it.id()).noneMatch(world.etcd::healthy)));
-}
+    /** Whether a node whose unreadable disk was lost, copied or rolled back has not recovered from that. */
+    private boolean diskLostUnseen() {
+        return !world.plan.dataSeen()
+                && (world.aws
+                                .inGroup()
+                                .filter(it -> it.runs() && world.diskFaults.touched(it))
+                                .anyMatch(it -> it.etcd == null
+                                        || it.etcd.disk.original != null
+                                        || !world.etcd.healthy(it.etcd))
+                        || members()
+                                .anyMatch(it -> world.diskFaults.touched(it.id())
+                                        && world.etcd.processesOf(it.id()).noneMatch(world.etcd::healthy)));
+    }
 
     /** Whether all of a cluster's data is on machines outside the group, where no node can see it. */
     private boolean allOutside() {
@@ -212,13 +234,20 @@ return !world.plan.dataSeen() && (world.aws.inGroup().filter(it -> it.runs() && 
     }
 
     /** Whether the group differs from its cluster in a way that only periodic mode repairs. */
-public boolean needsPeriodicMode() {
-return world.aws.inGroup().anyMatch(it -> it.isLeaving() || it.notice().isPresent() || it.hasData(data -> BadData.isBad(data) || data.lacksAcknowledgedEntries() || !isListed(data)))
-|| world.aws.machines().stream().anyMatch(it -> it.runs() && it.isWarm())
-|| members().anyMatch(member -> member.learner() || world.aws.inGroup().noneMatch(it -> it.runs() && member.isAt(it.address)));
-}
+    public boolean needsPeriodicMode() {
+        return world.aws
+                        .inGroup()
+                        .anyMatch(it -> it.isLeaving()
+                                || it.notice().isPresent()
+                                || it.hasData(data ->
+                                        BadData.isBad(data) || data.lacksAcknowledgedEntries() || !isListed(data)))
+                || world.aws.machines().stream().anyMatch(it -> it.runs() && it.isWarm())
+                || members()
+                        .anyMatch(member -> member.learner()
+                                || world.aws.inGroup().noneMatch(it -> it.runs() && member.isAt(it.address)));
+    }
 
-public Optional<Excuse> whyIntactQuorumIsDown() {
+    public Optional<Excuse> whyIntactQuorumIsDown() {
         if (!isQuorumIntact(machine -> !waitsToJoinWithUnseenData(machine))) {
             return Optional.of(Excuse.UNKNOWN_DATA_DIRECTORY);
         }
@@ -331,7 +360,11 @@ public Optional<Excuse> whyIntactQuorumIsDown() {
      * its client URL, or a disk was rolled back to that point.
      */
     private boolean listsMemberAsUnstarted() {
-        return members().anyMatch(member -> !member.started() && ((world.panicked && member.voter()) || world.survivingDisks().anyMatch(it -> it.self.equals(member.id()) && it.isRolledBack())));
+        return members()
+                .anyMatch(member -> !member.started()
+                        && ((world.panicked && member.voter())
+                                || world.survivingDisks()
+                                        .anyMatch(it -> it.self.equals(member.id()) && it.isRolledBack())));
     }
 
     /**

@@ -78,18 +78,27 @@ final class RestoreSimulationTest {
     }
 
     @ParameterizedTest
-@CsvSource({"LOSE_ALL, 1", "LOSE_MAJORITY, 1", "LOSE_MAJORITY, 2"})
-void aLostClusterIsRestoredWithoutAnExcuse(Kind loss, int amount) {
-List<String> lines = new ArrayList<>();
-Plan plan = new Plan(1, 3, EtcdModel.Version.V3_5, Set.of(Option.HOOKS, Option.RECORDING), List.of(new Step(60_000, loss, 0, amount)), 65_000);
+    @CsvSource({"LOSE_ALL, 1", "LOSE_MAJORITY, 1", "LOSE_MAJORITY, 2"})
+    void aLostClusterIsRestoredWithoutAnExcuse(Kind loss, int amount) {
+        List<String> lines = new ArrayList<>();
+        Plan plan = new Plan(
+                1,
+                3,
+                EtcdModel.Version.V3_5,
+                Set.of(Option.HOOKS, Option.RECORDING),
+                List.of(new Step(60_000, loss, 0, amount)),
+                65_000);
 
-try (VirtualActors actors = new VirtualActors()) { assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add)); }
+        try (VirtualActors actors = new VirtualActors()) {
+            assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add));
+        }
 
-assertTrue(lines.stream().anyMatch(it -> it.contains("serves the restored data")));
-assertEquals(List.of(), lines.stream().filter(it -> it.contains("EXCUSED")).toList());
-}
+        assertTrue(lines.stream().anyMatch(it -> it.contains("serves the restored data")));
+        assertEquals(
+                List.of(), lines.stream().filter(it -> it.contains("EXCUSED")).toList());
+    }
 
-private static double secondOf(String text, List<String> lines) {
+    private static double secondOf(String text, List<String> lines) {
         String line = lines.stream().filter(it -> it.contains(text)).findFirst().orElseThrow();
         return Double.parseDouble(line.substring(0, line.indexOf('s')));
     }

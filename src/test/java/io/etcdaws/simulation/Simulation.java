@@ -101,10 +101,10 @@ public final class Simulation implements EtcdModel.Watcher {
     public final CommonExcuses excusedBy = new CommonExcuses(this);
     public final BadData badData = new BadData(this);
     public final DiskFaults diskFaults = new DiskFaults(this);
-public final Steadiness steadiness = new Steadiness(this);
-public final LossCostsSeconds losses = new LossCostsSeconds(this);
-public final WrongSnapshotsAreMarked wrongSnapshots = new WrongSnapshotsAreMarked(this);
-public final HandWork handWork = new HandWork(this);
+    public final Steadiness steadiness = new Steadiness(this);
+    public final LossCostsSeconds losses = new LossCostsSeconds(this);
+    public final WrongSnapshotsAreMarked wrongSnapshots = new WrongSnapshotsAreMarked(this);
+    public final HandWork handWork = new HandWork(this);
     public final List<InFlight> inFlight = new ArrayList<>();
 
     /** Clusters that operators have formed by mistake. */
@@ -129,7 +129,8 @@ public final HandWork handWork = new HandWork(this);
                     new HandWorkInvariants(this).all(),
                     new LifecycleInvariants(this).all(),
                     new JobInvariants(this).all(),
-                    new ProgressInvariants(this).all(), List.of(losses, wrongSnapshots))
+                    new ProgressInvariants(this).all(),
+                    List.of(losses, wrongSnapshots))
             .flatMap(List::stream)
             .toList();
     private final @Nullable Consumer<String> transcript;
@@ -196,7 +197,8 @@ public final HandWork handWork = new HandWork(this);
             actors.clear();
             realThreads.run();
             files.delete();
-            coverage.schedules.increment(); coverage.shipped.add(plan.isShipped() ? 1 : 0);
+            coverage.schedules.increment();
+            coverage.shipped.add(plan.isShipped() ? 1 : 0);
         }
     }
 
@@ -232,23 +234,28 @@ public final HandWork handWork = new HandWork(this);
         aws.begin(plan.nodes());
         plan.steps().forEach(step -> time.after(step.at(), () -> faults.apply(step)));
         time.after(plan.quietAt(), this::stopFaults);
-        time.after(WRITE_EVERY, this::write); everySecond(); }
+        time.after(WRITE_EVERY, this::write);
+        everySecond();
+    }
 
-private void everySecond() {
-steadiness.look();
-aws.machines().forEach(diskFaults::watch);
-losses.look();
-operator.restoreLostCluster();
-time.after(1_000, this::everySecond);
-}
+    private void everySecond() {
+        steadiness.look();
+        aws.machines().forEach(diskFaults::watch);
+        losses.look();
+        operator.restoreLostCluster();
+        time.after(1_000, this::everySecond);
+    }
 
     private boolean over() {
         boolean settled = !plan.has(Option.ONE_SHOT)
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
-                : time.now() > plan.quietAt() + 40_000 && (mismatch().isEmpty() || recovery.needsPeriodicMode() || recovery.needsOperator());
+                : time.now() > plan.quietAt() + 40_000
+                        && (mismatch().isEmpty() || recovery.needsPeriodicMode() || recovery.needsOperator());
         // The need may have ended since the last round, for example with an election.
         needsOperator = needsOperator && recovery.needsOperator();
-        return quiet && !(settled && operator.isBusy()) && (settled || needsOperator)
+        return quiet
+                && !(settled && operator.isBusy())
+                && (settled || needsOperator)
                 && invariants.stream().noneMatch(Invariant::isPending)
                 && !recovery.isDueToServe();
     }

@@ -48,11 +48,15 @@ final class SimulationTest {
     }
 
     @Test
-void atLeastHalfOfTheSeedsHaveTheShippedShape() {
-assertTrue(LongStream.rangeClosed(1, 1_000).filter(seed -> Plan.of(seed, 1, 7).isShipped()).count() >= 500);
-}
+    void atLeastHalfOfTheSeedsHaveTheShippedShape() {
+        assertTrue(LongStream.rangeClosed(1, 1_000)
+                        .filter(seed -> Plan.of(seed, 1, 7).isShipped())
+                        .count()
+                >= 500);
+    }
 
-@Test void theSameSeedIsTheSameSchedule() {
+    @Test
+    void theSameSeedIsTheSameSchedule() {
         for (long seed = 1; seed <= 5; seed++) {
             List<String> first = transcript(seed);
             assertEquals(first, transcript(seed));

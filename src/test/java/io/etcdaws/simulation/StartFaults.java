@@ -33,8 +33,14 @@ public record StartFaults(Simulation world) {
         long millis = Math.min(step.amount() * 1000L, world.plan.quietAt() - world.time.now());
         boolean odd = step.amount() % 2 == 1;
         switch (step.kind()) {
-            case LOSE_LOG_END -> loseWrites(process, odd, millis, earlier -> shorten(process, Objects.requireNonNull(earlier.committed), true));
-case ROLL_BACK_NEEDED_DISK -> loseWrites(process, true, millis, earlier -> world.diskFaults.rollBack(machine, earlier));
+            case LOSE_LOG_END ->
+                loseWrites(
+                        process,
+                        odd,
+                        millis,
+                        earlier -> shorten(process, Objects.requireNonNull(earlier.committed), true));
+            case ROLL_BACK_NEEDED_DISK ->
+                loseWrites(process, true, millis, earlier -> world.diskFaults.rollBack(machine, earlier));
             case LOG_WRITE_HANGS ->
                 world.etcd.liveLeader(process).ifPresent(leader -> hangLogWrite(process, leader, odd));
             case MOVE_DATA_AWAY -> moveDataAway(process, odd, millis);
@@ -60,7 +66,8 @@ case ROLL_BACK_NEEDED_DISK -> loseWrites(process, true, millis, earlier -> world
     }
 
     /** After some writes and a loss of power, {@code goBack} gets the disk as it was before them. */
-private void loseWrites(SimulatedEtcd process, boolean all, long millis, Consumer<DataDisk> goBack) { DataDisk earlier = process.disk.copy();
+    private void loseWrites(SimulatedEtcd process, boolean all, long millis, Consumer<DataDisk> goBack) {
+        DataDisk earlier = process.disk.copy();
         Entry kept = Objects.requireNonNull(process.disk.committed);
         List<SimulatedEtcd> others = world.etcd.processes().stream()
                 .filter(it -> it != process && it.machine.inGroup)

@@ -12,12 +12,18 @@ public final class Steadiness {
     private long changedAt;
     private long storeFailedAt;
 
-    Steadiness(Simulation world) { this.world = world; }
+    Steadiness(Simulation world) {
+        this.world = world;
+    }
 
     void look() {
         long now = world.time.now();
-        List<SimulatedEtcd> healthy = world.etcd.processes().stream().filter(it -> world.isOfGroup(it) && world.etcd.healthy(it) && it.voter() && isAttended(it.machine)).toList();
-        List<Object> present = healthy.stream().<Object>flatMap(it -> Stream.of(it, it.machine.periodic(), it.machine.isLeaving())).toList();
+        List<SimulatedEtcd> healthy = world.etcd.processes().stream()
+                .filter(it -> world.isOfGroup(it) && world.etcd.healthy(it) && it.voter() && isAttended(it.machine))
+                .toList();
+        List<Object> present = healthy.stream()
+                .<Object>flatMap(it -> Stream.of(it, it.machine.periodic(), it.machine.isLeaving()))
+                .toList();
         if (present.isEmpty() || !present.equals(serving) || world.calls.awsFailing > 0) {
             changedAt = now;
         }
@@ -29,15 +35,24 @@ public final class Steadiness {
 
     /** Whether periodic mode runs there, has seen its member, and can call it. */
     boolean isAttended(SimulatedInstance machine) {
-        return world.calls.lost + world.calls.slow == 0 && machine.periodic().stream().anyMatch(it ->
-            it.sawMemberAt > it.configuredAt && it.reloadedAt == Long.MAX_VALUE && !it.pausedSince(world.time.now() - 1_000));
+        return world.calls.lost + world.calls.slow == 0
+                && machine.periodic().stream()
+                        .anyMatch(it -> it.sawMemberAt > it.configuredAt
+                                && it.reloadedAt == Long.MAX_VALUE
+                                && !it.pausedSince(world.time.now() - 1_000));
     }
 
-    private boolean storeWorks() { return !world.calls.bucketFails && world.store.delay == 0 && world.store.hangsUntil <= world.time.now(); }
+    private boolean storeWorks() {
+        return !world.calls.bucketFails && world.store.delay == 0 && world.store.hangsUntil <= world.time.now();
+    }
 
     /** For how many milliseconds the store has answered at once. */
-    public long ofStore() { return storeWorks() ? world.time.now() - storeFailedAt : 0; }
+    public long ofStore() {
+        return storeWorks() ? world.time.now() - storeFailedAt : 0;
+    }
 
     /** For how many milliseconds the same voters have served, each beside the same process of periodic mode. */
-    public long ofCluster() { return world.time.now() - changedAt; }
+    public long ofCluster() {
+        return world.time.now() - changedAt;
+    }
 }

@@ -190,19 +190,20 @@ public record Step(long at, Kind kind, int who, int amount) {
         /** The leader's disk becomes slow. */
         SLOW_DISK,
 
-// One schedule in three of the shipped shape gets one of these.
+        // One schedule in three of the shipped shape gets one of these.
 
-/** EC2 terminates all instances at once. */
-LOSE_ALL,
-/** EC2 terminates most instances at once. If the amount is odd, the others reboot. */
-LOSE_MAJORITY,
-/** Most members hang for that many seconds, and an operator takes the cluster for lost. */
-HANG_MAJORITY,
-/**
- * A minority is down during some writes, all lose power, and this machine's disk is rolled back to before these writes. The others that
- * have them return that many seconds later.
- */
-ROLL_BACK_NEEDED_DISK }
+        /** EC2 terminates all instances at once. */
+        LOSE_ALL,
+        /** EC2 terminates most instances at once. If the amount is odd, the others reboot. */
+        LOSE_MAJORITY,
+        /** Most members hang for that many seconds, and an operator takes the cluster for lost. */
+        HANG_MAJORITY,
+        /**
+         * A minority is down during some writes, all lose power, and this machine's disk is rolled back to before these writes. The others that
+         * have them return that many seconds later.
+         */
+        ROLL_BACK_NEEDED_DISK
+    }
 
     @Override
     public String toString() {

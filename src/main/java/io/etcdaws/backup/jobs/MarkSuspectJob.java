@@ -52,9 +52,11 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
                 state.markedAt());
     }
 
-    private static boolean hasProof(Occasion occasion) { return occasion.agreement().verdict() == Agreement.Verdict.PROVEN_TO_DIFFER; }
+    private static boolean hasProof(Occasion occasion) {
+        return occasion.agreement().verdict() == Agreement.Verdict.PROVEN_TO_DIFFER;
+    }
 
-/** Waits for a snapshot that is being saved, because it needs a mark, too. */
+    /** Waits for a snapshot that is being saved, because it needs a mark, too. */
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
         return state.unmarked()

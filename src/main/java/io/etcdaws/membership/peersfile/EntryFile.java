@@ -40,8 +40,12 @@ public final class EntryFile implements EntryStore {
     /** Empty if the file is missing, cannot be read, or is about another member. */
     public Optional<StoppedData.Noted> read(Identity of) {
         try {
-            String[] words = new SharedFile(path()).readText(64 * LimitedFile.KIB).strip().split("\\s+", 4);
-            return words.length >= 3 && of.equals(new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])))
+            String[] words = new SharedFile(path())
+                    .readText(64 * LimitedFile.KIB)
+                    .strip()
+                    .split("\\s+", 4);
+            return words.length >= 3
+                            && of.equals(new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])))
                     ? Optional.of(new StoppedData.Noted(Long.parseLong(words[2]), path().toString()))
                     : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {

@@ -64,8 +64,10 @@ public final class Damage {
                     data.of(), "etcd cannot start with it: " + trial.get().detail()));
         }
         String end = "the write-ahead log ends at entry " + data.logged()
-                + data.rolledBackFrom().map(noted -> ", but this member had entry " + noted.entry() + " before, so its volume may have been rolled back")
-.orElse(data.hasShortLog() ? ", but the database has entry " + data.applied() : "");
+                + data.rolledBackFrom()
+                        .map(noted -> ", but this member had entry " + noted.entry()
+                                + " before, so its volume may have been rolled back")
+                        .orElse(data.hasShortLog() ? ", but the database has entry " + data.applied() : "");
         if (hasLostEntries(data, error)) {
             return Optional.of(new Flaw(
                     Flaw.Kind.LOST_ENTRIES,

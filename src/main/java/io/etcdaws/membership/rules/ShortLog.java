@@ -38,7 +38,8 @@ final class ShortLog {
         return othersHaveAllEntries(flaw, observation)
                 ? decision
                 : Decision.Wait.untilSafe(
-                        "the other members to have a quorum", fix(data),
+                        "the other members to have a quorum",
+                        fix(data),
                         Rule.START_WITH_OWN_DATA.because(describeWait(flaw), Describe.ownData(data)));
     }
 
@@ -57,11 +58,17 @@ final class ShortLog {
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
                         "systemctl start etcd. If it keeps exiting with \"tocommit is out of range\": etcdctl member remove "
                                 + flaw.of().member())
-                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw), fix(observation.dataDirectory())); }
+                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw), fix(observation.dataDirectory()));
+    }
 
-private static String fix(DataDirectory data) {
-return data.examination().rolledBackFrom().map(noted -> FIX + ". If you have rolled back the volumes of all members on purpose, run on each node instead: rm " + Shell.quote(noted.file())).orElse(FIX);
-}
+    private static String fix(DataDirectory data) {
+        return data.examination()
+                .rolledBackFrom()
+                .map(noted -> FIX
+                        + ". If you have rolled back the volumes of all members on purpose, run on each node instead: rm "
+                        + Shell.quote(noted.file()))
+                .orElse(FIX);
+    }
 
     private static String describeWait(Flaw flaw) {
         return "the data on this node " + flaw

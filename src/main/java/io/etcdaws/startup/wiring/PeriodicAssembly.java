@@ -144,7 +144,10 @@ final class PeriodicAssembly implements Jobs.Reports {
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
                 new DatabaseDirectory(settings.dataDirectory().path()),
-                new WitnessFile(settings.peersFile().path()), new EntryFile(settings.peersFile().path(), settings.dataDirectory().data().files()),
+                new WitnessFile(settings.peersFile().path()),
+                new EntryFile(
+                        settings.peersFile().path(),
+                        settings.dataDirectory().data().files()),
                 clock,
                 conditions,
                 this);

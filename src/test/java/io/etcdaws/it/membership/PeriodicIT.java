@@ -297,8 +297,10 @@ class PeriodicIT extends SharedGroupTest {
         assertTrue(node.peers().matches("(?s).*ETCD_INITIAL_CLUSTER_STATE=.*\n"), node::peers);
         String[] files = node.directory()
                 .toFile()
-                .list((parent, name) ->
-                        name.contains("etcd-peers") && !name.contains("witnesses") && !name.contains(".start") && !name.contains(".entry"));
+                .list((parent, name) -> name.contains("etcd-peers")
+                        && !name.contains("witnesses")
+                        && !name.contains(".start")
+                        && !name.contains(".entry"));
         assertEquals(Set.of("etcd-peers", "etcd-peers.lock"), Set.of(files));
         node.machine().periodic().enable();
         node.machine().supervise();

@@ -3,10 +3,10 @@ package io.etcdaws.it.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.WholeProgramTest;
@@ -52,7 +52,8 @@ class RolledBackVolumeIT extends WholeProgramTest {
         nodes.forEach(this::snapshotVolume);
         writeAndLosePower(nodes);
         nodes.forEach(this::bootWithSnapshot);
-        List<String> commands = nodes.stream().map(RolledBackVolumeIT::awaitAdvice).toList();
+        List<String> commands =
+                nodes.stream().map(RolledBackVolumeIT::awaitAdvice).toList();
         nodes.forEach(node -> assertFalse(node.machine().etcd().runs()));
 
         commands.forEach(Processes::run);
@@ -69,7 +70,8 @@ class RolledBackVolumeIT extends WholeProgramTest {
     }
 
     private void bootWithSnapshot(LabNode node) {
-        Processes.run("rm -r %s && mv %s %1$s".formatted(node.dataDirectory(), directory.resolve("volume-" + node.id())));
+        Processes.run(
+                "rm -r %s && mv %s %1$s".formatted(node.dataDirectory(), directory.resolve("volume-" + node.id())));
         node.machine().boot();
     }
 
@@ -81,7 +83,9 @@ class RolledBackVolumeIT extends WholeProgramTest {
         double written = EtcdGateway.metric(nodes.get(0), "etcd_server_proposals_applied_total");
         for (LabNode node : nodes) {
             Path note = Path.of(node.peersFile() + ".entry");
-            Awaitility.await("the note").until(() -> Files.exists(note) && Long.parseLong(Files.readString(note).strip().split(" ", -1)[2]) >= written);
+            Awaitility.await("the note")
+                    .until(() -> Files.exists(note)
+                            && Long.parseLong(Files.readString(note).strip().split(" ", -1)[2]) >= written);
         }
         nodes.forEach(node -> node.machine().powerOff());
     }
@@ -90,7 +94,11 @@ class RolledBackVolumeIT extends WholeProgramTest {
     private static String awaitAdvice(LabNode node) {
         Pattern advice = Pattern.compile("on purpose, run on each node instead: (rm \\S+entry)");
         return Awaitility.await("the advice")
-                .until(() -> ProgramLogs.messages(node).flatMap(line -> advice.matcher(line).results()).findFirst(), Optional::isPresent)
+                .until(
+                        () -> ProgramLogs.messages(node)
+                                .flatMap(line -> advice.matcher(line).results())
+                                .findFirst(),
+                        Optional::isPresent)
                 .orElseThrow()
                 .group(1);
     }
@@ -98,7 +106,9 @@ class RolledBackVolumeIT extends WholeProgramTest {
     private static long lateKeysOn(LabNode node) {
         return Awaitility.await("a read through a quorum")
                 .pollInterval(Duration.ofSeconds(1))
-                .until(() -> node.etcdctl("get", "late/", "--prefix", "--print-value-only"), said -> said.exitCode() == 0)
+                .until(
+                        () -> node.etcdctl("get", "late/", "--prefix", "--print-value-only"),
+                        said -> said.exitCode() == 0)
                 .stdout()
                 .lines()
                 .count();

@@ -23,9 +23,13 @@ class EntryFileTest {
     @TempDir
     Path directory = Path.of("unset");
 
-    private EtcdData data() { return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()); }
+    private EtcdData data() {
+        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty());
+    }
 
-    private EntryFile file() { return new EntryFile(directory.resolve("etcd-peers"), data().files()); }
+    private EntryFile file() {
+        return new EntryFile(directory.resolve("etcd-peers"), data().files());
+    }
 
     @Test
     void readsWhatItHasWritten() throws IOException {
@@ -38,7 +42,13 @@ class EntryFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"c1 ffffffffffffffff 42 more words, true", "c2 ffffffffffffffff 42, false", "c1 1 42, false", "c1 ffffffffffffffff, false", "c1 ffffffffffffffff x, false"})
+    @CsvSource({
+        "c1 ffffffffffffffff 42 more words, true",
+        "c2 ffffffffffffffff 42, false",
+        "c1 1 42, false",
+        "c1 ffffffffffffffff, false",
+        "c1 ffffffffffffffff x, false"
+    })
     void takesOnlyAWholeLineAboutThisMember(String text, boolean counts) throws IOException {
         Files.writeString(directory.resolve("etcd-peers.entry"), text);
 

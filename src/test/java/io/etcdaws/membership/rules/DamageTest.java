@@ -52,16 +52,19 @@ class DamageTest {
                 Damage.find(data, Optional.empty(), Optional.of(error)).map(Flaw::kind));
     }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             9  | 8  |
             9  | 9  |
             9  | 10 | the write-ahead log ends at entry 9, but this member had entry 10 before, so its volume may have been rolled back
             10 | 11 | the write-ahead log ends at entry 9, but the database has entry 10
             """)
-void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
-StoppedData data = new StoppedData(OWN, 9, applied, "", false, Optional.of(new StoppedData.Noted(noted, "peers.entry")));
+    void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
+        StoppedData data =
+                new StoppedData(OWN, 9, applied, "", false, Optional.of(new StoppedData.Noted(noted, "peers.entry")));
 
-assertEquals(Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))), Damage.find(data, Optional.empty(), Optional.empty()));
-}
+        assertEquals(
+                Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))),
+                Damage.find(data, Optional.empty(), Optional.empty()));
+    }
 }

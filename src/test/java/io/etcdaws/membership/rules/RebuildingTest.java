@@ -188,7 +188,15 @@ class RebuildingTest {
     void theErrorOfEtcdIsReportedIfItsMemberShouldRun(String own, boolean reported) {
         Scene scene = scene("", "a leader; b voter; " + own);
         Observation seen = scene.observation()
-                .with(new Examination(Optional.empty(), Optional.of("in use"), 0, 0, false, Optional.empty(), Optional.empty(), false));
+                .with(new Examination(
+                        Optional.empty(),
+                        Optional.of("in use"),
+                        0,
+                        0,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false));
 
         assertEquals(reported, Conditions.of(seen, scene.policy()).toString().contains("the error \"in use\""));
     }

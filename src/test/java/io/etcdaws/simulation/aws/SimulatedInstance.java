@@ -46,9 +46,9 @@ public final class SimulatedInstance {
     public Optional<Witnesses> witnesses = Optional.empty();
 
     /** The highest log entry, in another file there. */
-public Map<Identity, Long> notedEntry = Map.of();
+    public Map<Identity, Long> notedEntry = Map.of();
 
-public InstanceState state = InstanceState.PENDING;
+    public InstanceState state = InstanceState.PENDING;
 
     /** Whether its auto scaling group counts it among its instances. */
     public boolean inGroup;

@@ -43,14 +43,13 @@ public final class StoreModel {
 
     public boolean wasBehindWithNode;
 
-
     /** The descriptions whose data is lost. Data that another node uploads under the same name does not match them. */
     public final Set<String> orphans = new HashSet<>();
 
     /** When it last lost a file. */
-public long lostAt = VirtualTime.NEVER;
+    public long lostAt = VirtualTime.NEVER;
 
-private final Simulation world;
+    private final Simulation world;
 
     public StoreModel(Simulation world) {
         this.world = world;
@@ -71,12 +70,18 @@ private final Simulation world;
         return world.time.now() + skipped;
     }
 
-    public boolean hasSnapshot() { return files.keySet().stream().anyMatch(it -> it.endsWith(".json") && !orphans.contains(it) && files.containsKey(it.replace(".json", ".db.gz"))); }
+    public boolean hasSnapshot() {
+        return files.keySet().stream()
+                .anyMatch(it -> it.endsWith(".json")
+                        && !orphans.contains(it)
+                        && files.containsKey(it.replace(".json", ".db.gz")));
+    }
 
-public void lose(int number) {
+    public void lose(int number) {
         if (!files.isEmpty()) {
             String name = List.copyOf(files.keySet()).get(number % files.size());
-            world.note("store", "loses " + name); lostAt = world.time.now();
+            world.note("store", "loses " + name);
+            lostAt = world.time.now();
             if (name.endsWith(".db.gz")) {
                 orphans.add(name.replace(".db.gz", ".json"));
             }
@@ -153,7 +158,8 @@ public void lose(int number) {
                         if (files.containsKey(name.replace(".json", ".db.gz"))) {
                             orphans.remove(name);
                         }
-                        world.note("store", "has " + name); world.each(invariant -> invariant.stored(name));
+                        world.note("store", "has " + name);
+                        world.each(invariant -> invariant.stored(name));
                     }
                     // The file stays even if the answer is lost.
                     gate.pass();

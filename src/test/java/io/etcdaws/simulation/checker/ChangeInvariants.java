@@ -64,12 +64,12 @@ public record ChangeInvariants(Simulation world) {
         @Override
         public void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
 
-            ClusterState state = entry.state(); int voters = state.voters().size();
-            
+            ClusterState state = entry.state();
+            int voters = state.voters().size();
+
             int healthy = state.countVoters(it -> !isMoved(it, flight, voters) && world.etcd.reaches(leader, it.id()));
-            if (healthy < state.quorum()
-                    
-                    && !world.excusedBy.faultSince(flight.blindSince())) {
+            if (healthy < state.quorum() && !world.excusedBy.faultSince(flight.blindSince())) {
+
                 throw violated(flight + " left " + healthy + " healthy of " + voters + " voters");
             }
         }
@@ -422,8 +422,7 @@ public record ChangeInvariants(Simulation world) {
             return world.excuses(Excuse.RECENT_CHANGE, changed)
                     || world.excusedBy.faultSince(flight.blindSince())
                     || world.excusedBy.lostProbe(flight.program(), flight.observedSince())
-                    || world.excusedBy.wrongAwsAnswer()
-                    ;
+                    || world.excusedBy.wrongAwsAnswer();
         }
 
         private static boolean isTerminating(SimulatedInstance machine) {

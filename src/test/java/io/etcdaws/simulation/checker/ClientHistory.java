@@ -76,7 +76,8 @@ public final class ClientHistory {
                                             .anyMatch(it -> it.receipt().isEmpty()
                                                     && it.cluster().equals(cluster)
                                                     && value.equals(it.values().get(key))));
-                }).toList();
+                })
+                .toList();
     }
 
     /** The first write that was acknowledged before the time, and that the revision lacks. It may be of a cluster that followed. */
@@ -99,11 +100,13 @@ public final class ClientHistory {
                 .reduce((one, later) -> later);
     }
 
-/** The writes that a cluster has lost, and the later ones that got their revisions. */
-Stream<Done> withReusedRevision(ClusterId cluster) {
-List<Done> all = of(cluster).toList();
-return all.stream().filter(one -> all.stream().anyMatch(other -> reuses(one, other) || reuses(other, one)));
-}
+    /** The writes that a cluster has lost, and the later ones that got their revisions. */
+    Stream<Done> withReusedRevision(ClusterId cluster) {
+        List<Done> all = of(cluster).toList();
+        return all.stream().filter(one -> all.stream().anyMatch(other -> reuses(one, other) || reuses(other, one)));
+    }
 
-private static boolean reuses(Done later, Done lost) { return later.sentAt.isAfter(lost.at) && later.revision <= lost.revision; }
+    private static boolean reuses(Done later, Done lost) {
+        return later.sentAt.isAfter(lost.at) && later.revision <= lost.revision;
+    }
 }

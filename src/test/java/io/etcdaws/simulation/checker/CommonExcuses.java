@@ -31,10 +31,14 @@ public record CommonExcuses(Simulation world) {
         return unknownDataDirectory() || world.excuses(Excuse.START_WITHOUT_ONCE, !world.plan.decidesStarts());
     }
 
-boolean unseenDiskFault(SimulatedInstance machine) { return world.diskFaults.touched(machine) && unknownDataDirectory(); }
+    boolean unseenDiskFault(SimulatedInstance machine) {
+        return world.diskFaults.touched(machine) && unknownDataDirectory();
+    }
 
-boolean diskFaultThatTook(Entry entry) {
-return world.excuses(Excuse.ROLLED_BACK_DISK, world.diskFaults.rolledBackUnnoticed(entry)) || (world.diskFaults.took(entry) && unknownDataDirectory()); }
+    boolean diskFaultThatTook(Entry entry) {
+        return world.excuses(Excuse.ROLLED_BACK_DISK, world.diskFaults.rolledBackUnnoticed(entry))
+                || (world.diskFaults.took(entry) && unknownDataDirectory());
+    }
 
     boolean movedData(SimulatedInstance machine) {
         return world.excuses(

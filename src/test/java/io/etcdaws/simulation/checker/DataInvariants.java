@@ -30,10 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record DataInvariants(Simulation world) {
     public List<Invariant> all() {
         return List.of(
-                new NoWriteIsLost(),
-                new ACopyNeverStarts(),
-                new OnlyALostClusterIsReplaced(),
-                new NeededDataStays());
+                new NoWriteIsLost(), new ACopyNeverStarts(), new OnlyALostClusterIsReplaced(), new NeededDataStays());
     }
 
     /** A write that was acknowledged is in the log of every later leader. */
@@ -73,15 +70,18 @@ public record DataInvariants(Simulation world) {
             }
             boolean left = world.survivingDisks().anyMatch(disk -> disk.last != null && disk.last.holds(written));
             Entry log = Objects.requireNonNull(leader.disk.last);
-// Only a fault that took the entry at which the two logs part can be the cause.
-if (Stream.of(written.firstMissingIn(log), log.firstMissingIn(written)).flatMap(Optional::stream).noneMatch(world.excusedBy::diskFaultThatTook)
+            // Only a fault that took the entry at which the two logs part can be the cause.
+            if (Stream.of(written.firstMissingIn(log), log.firstMissingIn(written))
+                            .flatMap(Optional::stream)
+                            .noneMatch(world.excusedBy::diskFaultThatTook)
                     && !world.excuses(Excuse.UNRECOGNISED_COPY, copyStarted)
                     && !(lostEntriesStarted && world.excusedBy.unexaminedData())
                     && !world.excuses(
                             Excuse.SAME_IDS_AGAIN, world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))
                     && !world.excuses(Excuse.MAJORITY_LOST, !left)) {
-                throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written); }
-acknowledged = null;
+                throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
+            }
+            acknowledged = null;
         }
 
         @Override
@@ -174,7 +174,6 @@ acknowledged = null;
             }
         }
     }
-
 
     /** The program never gives up data that the quorum needs. */
     final class NeededDataStays extends Invariant {

@@ -143,7 +143,9 @@ public record FormingInvariants(Simulation world) {
                     && !world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, unseen.contains(id))
                     && !world.excuses(
                             Excuse.START_WITHOUT_ONCE, servedOutside.contains(id) && !world.plan.decidesStarts())
-                    && world.machines().stream().filter(it -> holders.contains(it) || it.hasData(data -> data.cluster.equals(id))).noneMatch(world.excusedBy::unseenDiskFault)) {
+                    && world.machines().stream()
+                            .filter(it -> holders.contains(it) || it.hasData(data -> data.cluster.equals(id)))
+                            .noneMatch(world.excusedBy::unseenDiskFault)) {
                 throw violated("cluster " + id + " has formed beside " + others
                         + (tagged ? ", which the group's tag names" : ", whose data are still there"));
             }
@@ -253,9 +255,9 @@ public record FormingInvariants(Simulation world) {
     /** etcd would accept every peers file at the moment it is written. */
     final class FilesAreAccepted extends Invariant {
         /** On these machines, etcd may have made data with an earlier file. */
-private final Set<SimulatedInstance> hadFile = new HashSet<>();
+        private final Set<SimulatedInstance> hadFile = new HashSet<>();
 
-private long changedAt = VirtualTime.NEVER;
+        private long changedAt = VirtualTime.NEVER;
 
         @Override
         public void committed(SimulatedEtcd leader, Entry entry) {
@@ -285,7 +287,10 @@ private long changedAt = VirtualTime.NEVER;
                     .refusal()
                     .filter(why -> !excusesRefusal(program, file, why))
                     .ifPresent(why -> {
-                        throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text); }); hadFile.add(program.machine); }
+                        throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text);
+                    });
+            hadFile.add(program.machine);
+        }
 
         private boolean excusesRefusal(Program program, PeersFileText file, String why) {
             long since = world.time.now() - MAX_AGE;
@@ -305,14 +310,12 @@ private long changedAt = VirtualTime.NEVER;
                             changedAt >= since || foreign.stream().anyMatch(peer -> peer.startedAt >= since))
                     || world.excusedBy.faultSince(since)
                     || world.excusedBy.pause(program, since)
-                    || world.excusedBy.unseenDiskFault(program.machine) || (hadFile.contains(program.machine) && world.excusedBy.unknownDataDirectory())
-                    
+                    || world.excusedBy.unseenDiskFault(program.machine)
+                    || (hadFile.contains(program.machine) && world.excusedBy.unknownDataDirectory())
                     || (!foreign.isEmpty() && world.excusedBy.lostProbe(program, since))
                     // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
                     || world.excuses(Excuse.WRONG_AWS_ANSWER, world.calls.awsMixes && !why.equals(Launcher.DUPLICATE));
         }
-
-
     }
 
     /** Data of a cluster that the operator gave up never starts again. */

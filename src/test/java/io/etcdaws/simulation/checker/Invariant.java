@@ -55,7 +55,6 @@ public abstract class Invariant {
     /** The data of a machine is set aside. */
     public void setsAside(SimulatedInstance machine) {}
 
-
     /** A restored cluster is about to start. */
     public void restores(ClusterId cluster, boolean replace, long taggedAt) {}
 
@@ -66,9 +65,9 @@ public abstract class Invariant {
     public void transfers(Program program) {}
 
     /** The store has a new file. */
-public void stored(String file) {}
+    public void stored(String file) {}
 
-/** The program is about to delete a file in the store. */
+    /** The program is about to delete a file in the store. */
     public void deletes(String file) {}
 
     public void round(Program program, Round round) {}

@@ -63,7 +63,6 @@ public record LifecycleInvariants(Simulation world) {
                     && !world.excuses(
                             Excuse.YOUNG_CLUSTER,
                             world.plan.steps().stream().anyMatch(step -> step.at() <= firstAt + SETTLING))
-                    
                     && !world.excusedBy.unexaminedData()) {
                 throw violated("the cluster is lost, although every change was announced");
             }
@@ -79,7 +78,10 @@ public record LifecycleInvariants(Simulation world) {
         @Override
         public void acknowledged(Entry entry) {
             // Only --once can keep etcd stopped, and only known files can be saved.
-if (world.aws.desired > 0 || world.plan.examinesData()) { acknowledged = entry; acknowledgedAt = world.time.now(); }
+            if (world.aws.desired > 0 || world.plan.examinesData()) {
+                acknowledged = entry;
+                acknowledgedAt = world.time.now();
+            }
         }
 
         @Override
@@ -104,16 +106,17 @@ if (world.aws.desired > 0 || world.plan.examinesData()) { acknowledged = entry; 
         }
 
         private boolean excusesLoss(SimulatedInstance machine, Entry written) {
-            return world.excusedBy.unseenDiskFault(machine) || world.excusedBy.diskFaultThatTook(written)
+            return world.excusedBy.unseenDiskFault(machine)
+                    || world.excusedBy.diskFaultThatTook(written)
                     || world.excusedBy.movedData(machine)
                     || world.excuses(
                             Excuse.UNKNOWN_DATA_DIRECTORY,
                             world.recovery.dataUnseen() && machine.bootedAt > acknowledgedAt)
-                    || world.excuses( Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
+                    || world.excuses(
+                            Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
                             world.aws.isTagged(tag -> !tag.names(written.state().cluster())
                                     || tag.restore().isPresent()))
-                    || world.excusedBy.wrongAwsAnswer()
-                    ;
+                    || world.excusedBy.wrongAwsAnswer();
         }
 
         private static boolean isApplied(SimulatedInstance machine, Entry entry) {

@@ -36,22 +36,32 @@ public final class LossCostsSeconds extends Invariant {
         final long at;
         /** After a restore, this is the first entry of the new cluster. */
         Entry entry;
+
         boolean dueInBackup;
 
-        Kept(Write write, Entry entry, long at) { this.write = write; this.entry = entry; this.at = at; }
+        Kept(Write write, Entry entry, long at) {
+            this.write = write;
+            this.entry = entry;
+            this.at = at;
+        }
 
-        ClusterId cluster() { return entry.state().cluster(); }
+        ClusterId cluster() {
+            return entry.state().cluster();
+        }
     }
 
     private final Simulation world;
     private final List<Kept> kept = new ArrayList<>();
     private final Map<Map<String, String>, Entry> entries = new HashMap<>();
 
-    public LossCostsSeconds(Simulation world) { this.world = world; }
+    public LossCostsSeconds(Simulation world) {
+        this.world = world;
+    }
 
     public void add(Write write, Entry entry) {
         entries.put(write.values(), entry);
-        boolean isOfGroup = world.aws.tag.stream().allMatch(tag -> tag.names(write.cluster()) || tag.restore().isPresent());
+        boolean isOfGroup = world.aws.tag.stream()
+                .allMatch(tag -> tag.names(write.cluster()) || tag.restore().isPresent());
         if (isOfGroup && write.values().keySet().stream().allMatch(key -> key.startsWith(ClientHistory.PREFIX))) {
             // Other invariants judge a leader that lacks writes, and a second cluster.
             kept.removeIf(it -> !entry.holds(it.entry) && !it.entry.holds(entry));
@@ -59,14 +69,17 @@ public final class LossCostsSeconds extends Invariant {
         }
     }
 
-    Optional<Entry> entryOf(ClientHistory.Done write) { return Optional.ofNullable(entries.get(write.values())); }
+    Optional<Entry> entryOf(ClientHistory.Done write) {
+        return Optional.ofNullable(entries.get(write.values()));
+    }
 
     /** Notes which writes the backup must have by now. */
     public void look() {
         if (world.aws.isTagged(tag -> tag.restore().isEmpty())) {
             kept.removeIf(it -> world.aws.isGivenUp(it.cluster()));
         }
-        if (world.plan.has(Plan.Option.RECORDING) && Math.min(world.steadiness.ofCluster(), world.steadiness.ofStore()) >= RESUMED_AFTER
+        if (world.plan.has(Plan.Option.RECORDING)
+                && Math.min(world.steadiness.ofCluster(), world.steadiness.ofStore()) >= RESUMED_AFTER
                 && world.survivingDisks().allMatch(it -> it.wrongValues == 0)) {
             kept.forEach(it -> it.dueInBackup |= it.at <= world.time.now() - RECORDED_AFTER);
         }
@@ -77,20 +90,30 @@ public final class LossCostsSeconds extends Invariant {
         boolean readsStore = world.steadiness.ofStore() > 0 && !hasSuspectFiles();
         Predicate<Kept> inBackup = inBackup();
         return kept.stream()
-            .filter(it -> !(readsStore && inBackup.test(it)))
-            .filter(it -> world.aws.inGroup().noneMatch(other -> other.hasData(data -> !data.movedAway && data.hasApplied(it.entry)) && isReadable(other, here)))
-            .map(it -> it.write)
-            .collect(Collectors.toSet());
+                .filter(it -> !(readsStore && inBackup.test(it)))
+                .filter(it -> world.aws
+                        .inGroup()
+                        .noneMatch(other -> other.hasData(data -> !data.movedAway && data.hasApplied(it.entry))
+                                && isReadable(other, here)))
+                .map(it -> it.write)
+                .collect(Collectors.toSet());
     }
 
     private boolean isReadable(SimulatedInstance machine, SimulatedInstance here) {
         SimulatedEtcd process = machine.etcd;
-        return machine == here || (process != null && !process.frozen && world.network.connected(here.address, machine.address)
-            && world.calls.lost + world.calls.slow == 0 && world.calls.awsIsAccurate());
+        return machine == here
+                || (process != null
+                        && !process.frozen
+                        && world.network.connected(here.address, machine.address)
+                        && world.calls.lost + world.calls.slow == 0
+                        && world.calls.awsIsAccurate());
     }
 
     private boolean hasSuspectFiles() {
-        return world.badData.hasChangedValues() && world.store.files.entrySet().stream().anyMatch(it -> (it.getKey() + new String(it.getValue(), StandardCharsets.ISO_8859_1)).contains("suspect"));
+        return world.badData.hasChangedValues()
+                && world.store.files.entrySet().stream()
+                        .anyMatch(it -> (it.getKey() + new String(it.getValue(), StandardCharsets.ISO_8859_1))
+                                .contains("suspect"));
     }
 
     /** A store that has lost a file owes only what it still has. */
@@ -99,7 +122,10 @@ public final class LossCostsSeconds extends Invariant {
         files.keySet().removeAll(world.store.orphans);
         Map<ClusterId, NavigableSet<Long>> restorable = new HashMap<>();
         return it -> (it.dueInBackup && world.store.lostAt == VirtualTime.NEVER)
-            || restorable.computeIfAbsent(it.cluster(), cluster -> new StoredBackup(files, cluster).restorable()).ceiling(it.entry.state().keys().revision()) != null;
+                || restorable
+                                .computeIfAbsent(it.cluster(), cluster -> new StoredBackup(files, cluster).restorable())
+                                .ceiling(it.entry.state().keys().revision())
+                        != null;
     }
 
     /** Checks the data that a restore puts in place. */
@@ -109,27 +135,39 @@ public final class LossCostsSeconds extends Invariant {
         Predicate<Kept> inBackup = inBackup();
         for (Kept one : lost) {
             if (!accepted.test(one.write)) {
-                Optional<String> keeper = inBackup.test(one) ? Optional.of("the backup must have") : survivorWith(one.entry).map(it -> it + " has");
+                Optional<String> keeper = inBackup.test(one)
+                        ? Optional.of("the backup must have")
+                        : survivorWith(one.entry).map(it -> it + " has");
                 keeper.ifPresent(it -> world.fail(violated("the restored data lacks " + one.write + ", which " + it)));
             }
         }
-        world.coverage.acted(lost.isEmpty() ? "restored all writes" : lost.stream().anyMatch(it -> accepted.test(it.write)) ? "restored with an accepted loss" : "restored all but unsaved writes");
+        world.coverage.acted(
+                lost.isEmpty()
+                        ? "restored all writes"
+                        : lost.stream().anyMatch(it -> accepted.test(it.write))
+                                ? "restored with an accepted loss"
+                                : "restored all but unsaved writes");
         kept.removeAll(lost);
         kept.forEach(it -> it.entry = restored);
     }
 
     /** No value is written twice, so the values tell which writes the data has. */
     private boolean isBack(Write write, Map<String, String> values) {
-        return write.values().keySet().stream().allMatch(key -> world.clients.writes.stream()
-            .filter(other -> other.receipt().filter(it -> it.at().isBefore(write.sentAt())).isEmpty())
-            .anyMatch(other -> values.getOrDefault(key, "").equals(other.values().get(key))));
+        return write.values().keySet().stream()
+                .allMatch(key -> world.clients.writes.stream()
+                        .filter(other -> other.receipt()
+                                .filter(it -> it.at().isBefore(write.sentAt()))
+                                .isEmpty())
+                        .anyMatch(other -> values.getOrDefault(key, "")
+                                .equals(other.values().get(key))));
     }
 
     private Optional<SimulatedInstance> survivorWith(Entry entry) {
         return world.machines().stream()
-            .filter(it -> !it.state.terminal())
-            .filter(it -> Stream.concat(Stream.ofNullable(it.data), it.setAside.stream()).anyMatch(data -> data.hasApplied(entry) && data.wrongValues == 0 && data.original == null))
-            .filter(it -> !world.excusedBy.beingOutside(it) && !world.excusedBy.movedData(it))
-            .findFirst();
+                .filter(it -> !it.state.terminal())
+                .filter(it -> Stream.concat(Stream.ofNullable(it.data), it.setAside.stream())
+                        .anyMatch(data -> data.hasApplied(entry) && data.wrongValues == 0 && data.original == null))
+                .filter(it -> !world.excusedBy.beingOutside(it) && !world.excusedBy.movedData(it))
+                .findFirst();
     }
 }

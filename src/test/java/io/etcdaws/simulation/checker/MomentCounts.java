@@ -18,13 +18,17 @@ public final class MomentCounts {
     private final Map<String, Map<Outcome, Long>> rows = new ConcurrentSkipListMap<>();
 
     void count(String command, Plan plan, Outcome outcome) {
-count(command, outcome);
-if (plan.steps().isEmpty()) { count(command + ", without a fault", outcome); }
-if (plan.isShipped()) { count(command + ", in the shipped shape", outcome); }
-}
+        count(command, outcome);
+        if (plan.steps().isEmpty()) {
+            count(command + ", without a fault", outcome);
+        }
+        if (plan.isShipped()) {
+            count(command + ", in the shipped shape", outcome);
+        }
+    }
 
-private void count(String row, Outcome outcome) {
-rows.computeIfAbsent(row, any -> new ConcurrentHashMap<>()).merge(outcome, 1L, Long::sum);
+    private void count(String row, Outcome outcome) {
+        rows.computeIfAbsent(row, any -> new ConcurrentHashMap<>()).merge(outcome, 1L, Long::sum);
     }
 
     public void print() {

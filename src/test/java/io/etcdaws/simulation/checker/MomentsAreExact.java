@@ -144,7 +144,9 @@ public final class MomentsAreExact extends Invariant {
         List<Mistake> mistakes = mistakesOf(answer, result);
         for (Mistake mistake : mistakes) {
             world.note("checker", "wrong: " + gives + ", but " + mistake.what);
-            if (!world.excuses(Excuse.REVISIONS_REUSED, history.withReusedRevision(answer.cluster).anyMatch(mistake.concerns))
+            if (!world.excuses(
+                            Excuse.REVISIONS_REUSED,
+                            history.withReusedRevision(answer.cluster).anyMatch(mistake.concerns))
                     && !mistake.excused.getAsBoolean()) {
                 world.fail(violated(gives + ", but " + mistake.what));
                 return;
@@ -160,31 +162,40 @@ public final class MomentsAreExact extends Invariant {
         Moment moment = answer.question.moment();
         Map<String, String> values = result.keys().values();
         history.wrongKeys(answer.cluster, moment.revision().orElse(answer.revision), values)
-                .forEach(key -> found.add(new Mistake(key + " is wrong in " + values, it -> it.values().containsKey(key), () -> false)));
+                .forEach(key -> found.add(new Mistake(
+                        key + " is wrong in " + values, it -> it.values().containsKey(key), () -> false)));
         if (moment.revision().orElse(answer.revision) != answer.revision) {
             found.add(new Mistake("that is another revision", any -> false, () -> false));
         }
         if (result.wrongValues() != 0 && !answer.question.acceptsSuspect()) {
-            found.add(new Mistake("it has a member's wrong values", any -> false, () -> causes.excuseWrongValues(answer)));
+            found.add(new Mistake(
+                    "it has a member's wrong values", any -> false, () -> causes.excuseWrongValues(answer)));
         }
         moment.time().ifPresent(time -> {
-            history.missing(answer.cluster, answer.revision, time).filter(write -> !isLastSnapshotBefore(time, answer, write))
-                    .ifPresent(write -> found.add(
-                            new Mistake("it lacks " + write, write::equals, () -> causes.excuseMissing(answer, write, time))));
+            history.missing(answer.cluster, answer.revision, time)
+                    .filter(write -> !isLastSnapshotBefore(time, answer, write))
+                    .ifPresent(write -> found.add(new Mistake(
+                            "it lacks " + write, write::equals, () -> causes.excuseMissing(answer, write, time))));
             history.surplus(answer.cluster, answer.revision, time)
-                    .ifPresent(write -> found.add(new Mistake("it has " + write, write::equals, causes::excuseSurplus)));
+                    .ifPresent(
+                            write -> found.add(new Mistake("it has " + write, write::equals, causes::excuseSurplus)));
         });
         return found;
     }
 
     /** That is what a time means in a cluster that has only snapshots. */
-private static boolean isLastSnapshotBefore(Instant time, Answer answer, Done missing) {
-StoredDates stored = answer.question.stored();
-return answer.command.startsWith("restore") && Stream.concat(stored.names(answer.cluster), stored.names(missing.cluster())).findAny().isEmpty()
-&& stored.trustedSnapshots(answer.cluster).noneMatch(it -> it.revision() > answer.revision && it.at().isBefore(time));
-}
+    private static boolean isLastSnapshotBefore(Instant time, Answer answer, Done missing) {
+        StoredDates stored = answer.question.stored();
+        return answer.command.startsWith("restore")
+                && Stream.concat(stored.names(answer.cluster), stored.names(missing.cluster()))
+                        .findAny()
+                        .isEmpty()
+                && stored.trustedSnapshots(answer.cluster)
+                        .noneMatch(
+                                it -> it.revision() > answer.revision && it.at().isBefore(time));
+    }
 
-private void count(String command, MomentCounts.Outcome outcome) {
+    private void count(String command, MomentCounts.Outcome outcome) {
         world.coverage.moments.count(command, world.plan, outcome);
     }
 }

@@ -33,24 +33,32 @@ public record StoredDates(Map<String, byte[]> files) {
     }
 
     Stream<Saved> trustedSnapshots(ClusterId cluster) {
-        return of(cluster).filter(it -> it.getKey().endsWith(".json") && !isSuspect(idOf(it.getKey()))).map(it -> {
-            JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
-                    .getAsJsonObject();
-            return new Saved(
-                    description.get("revision").getAsLong(),
-                    Instant.parse(description.get("takenAt").getAsString()));
-        });
+        return of(cluster)
+                .filter(it -> it.getKey().endsWith(".json") && !isSuspect(idOf(it.getKey())))
+                .map(it -> {
+                    JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
+                            .getAsJsonObject();
+                    return new Saved(
+                            description.get("revision").getAsLong(),
+                            Instant.parse(description.get("takenAt").getAsString()));
+                });
     }
 
     /** The id of the snapshot that a file describes. */
-static String idOf(String description) { return description.substring(description.indexOf('/') + 1).replace(".json", ""); }
+    static String idOf(String description) {
+        return description.substring(description.indexOf('/') + 1).replace(".json", "");
+    }
 
-boolean isSavedBy(String description, MemberId member) {
-byte[] text = files.get(description);
-return text != null && new JsonPrimitive(member.toString()).equals(JsonParser.parseString(new String(text, StandardCharsets.UTF_8)).getAsJsonObject().get("savedBy"));
-}
+    boolean isSavedBy(String description, MemberId member) {
+        byte[] text = files.get(description);
+        return text != null
+                && new JsonPrimitive(member.toString())
+                        .equals(JsonParser.parseString(new String(text, StandardCharsets.UTF_8))
+                                .getAsJsonObject()
+                                .get("savedBy"));
+    }
 
-boolean isSuspect(String snapshot) {
+    boolean isSuspect(String snapshot) {
         return files.entrySet().stream()
                 .anyMatch(it -> it.getKey().endsWith(snapshot.replace("/", "/suspect-") + ".txt")
                         || (it.getKey().endsWith(snapshot + ".json")

@@ -22,7 +22,13 @@ record WrongMoments(Simulation world) {
                         .anyMatch(at -> at.isAfter(time) && !at.isAfter(latest));
         return world.excuses(Excuse.WRITE_IN_TRANSIT, inTransit)
                 || world.excuses(Excuse.BOTH_CLOCKS_WRONG, world.store.wasAheadWithNode)
-                || (isLostEverywhere(write, answer) && world.excuses(Excuse.ROLLED_BACK_DISK, world.losses.entryOf(write).filter(world.diskFaults::rolledBackUnnoticed).isPresent()));
+                || (isLostEverywhere(write, answer)
+                        && world.excuses(
+                                Excuse.ROLLED_BACK_DISK,
+                                world.losses
+                                        .entryOf(write)
+                                        .filter(world.diskFaults::rolledBackUnnoticed)
+                                        .isPresent()));
     }
 
     private boolean isLostEverywhere(Done write, Answer answer) {
@@ -45,12 +51,14 @@ record WrongMoments(Simulation world) {
         return world.excuses(Excuse.BOTH_CLOCKS_WRONG, world.store.wasBehindWithNode);
     }
 
-/** A mark in the store never grants this excuse. It only withdraws it. */
-boolean excuseWrongValues(Answer answer) {
-String snapshot = answer.source().replace("+changes", "");
-boolean known = world.wrongSnapshots.wasExposedBefore(snapshot, answer.question().at()) || answer.question().stored().isSuspect(snapshot);
-return world.excuses(Excuse.WRONG_VALUES_RESTORED, !known);
-}
+    /** A mark in the store never grants this excuse. It only withdraws it. */
+    boolean excuseWrongValues(Answer answer) {
+        String snapshot = answer.source().replace("+changes", "");
+        boolean known = world.wrongSnapshots.wasExposedBefore(
+                        snapshot, answer.question().at())
+                || answer.question().stored().isSuspect(snapshot);
+        return world.excuses(Excuse.WRONG_VALUES_RESTORED, !known);
+    }
 
     /** The store may change while the program reads it. */
     private static Stream<StoredDates> stores(Answer answer) {

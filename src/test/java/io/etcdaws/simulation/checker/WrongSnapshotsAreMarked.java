@@ -31,10 +31,13 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     private final Simulation world;
     /** The descriptions of the snapshots with wrong values. */
     private final Set<String> wrong = new TreeSet<>();
+
     private final Map<String, Long> exposedAt = new HashMap<>();
     private final List<Outvoted> outvoted = new ArrayList<>();
 
-    public WrongSnapshotsAreMarked(Simulation world) { this.world = world; }
+    public WrongSnapshotsAreMarked(Simulation world) {
+        this.world = world;
+    }
 
     @Override
     public void stored(String file) {
@@ -57,30 +60,45 @@ public final class WrongSnapshotsAreMarked extends Invariant {
 
     /** A simulated restore asks for no hashes, and an etcd that was stopped for a shutdown gives none. */
     private boolean hasRightMajority() {
-        Predicate<SimulatedEtcd> right = it -> it.disk.wrongValues == 0 && world.etcd.healthy(it) && !world.etcd.anyProcess(other -> !world.network.connected(it.address(), other.address()));
-        return world.aws.desired > 0 && world.aws.inGroup().allMatch(it -> it.restore == null) && world.leader().filter(leader -> leader.state().hasQuorumOf(voter -> world.etcd.processesOf(voter.id()).anyMatch(right))).isPresent();
+        Predicate<SimulatedEtcd> right = it -> it.disk.wrongValues == 0
+                && world.etcd.healthy(it)
+                && !world.etcd.anyProcess(other -> !world.network.connected(it.address(), other.address()));
+        return world.aws.desired > 0
+                && world.aws.inGroup().allMatch(it -> it.restore == null)
+                && world.leader()
+                        .filter(leader -> leader.state()
+                                .hasQuorumOf(voter ->
+                                        world.etcd.processesOf(voter.id()).anyMatch(right)))
+                        .isPresent();
     }
 
     @Override
     public void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
-        if (RebuildInvariants.isRebuild(flight) && flight.machine().hasData(it -> it.wrongValues != 0 && !it.damaged && !it.lacksAcknowledgedEntries()) && !wrong.isEmpty()) {
+        if (RebuildInvariants.isRebuild(flight)
+                && flight.machine().hasData(it -> it.wrongValues != 0 && !it.damaged && !it.lacksAcknowledgedEntries())
+                && !wrong.isEmpty()) {
             outvoted.add(new Outvoted(flight.program(), voter.id(), world.time.now()));
         }
     }
 
     @Override
     public void tick() {
-        outvoted.removeIf(it -> !it.program.alive() || it.program.pausedSince(it.at) || world.store.lostAt > it.at - SOON);
+        outvoted.removeIf(
+                it -> !it.program.alive() || it.program.pausedSince(it.at) || world.store.lostAt > it.at - SOON);
         for (Outvoted one : List.copyOf(outvoted)) {
             if (Math.min(world.time.now() - one.at, world.steadiness.ofStore()) > SOON) {
                 outvoted.remove(one);
-                wrong.stream().filter(file -> StoredDates.of(world).isSavedBy(file, one.member)).forEach(this::requireMark);
+                wrong.stream()
+                        .filter(file -> StoredDates.of(world).isSavedBy(file, one.member))
+                        .forEach(this::requireMark);
             }
         }
     }
 
     @Override
-    public boolean isPending() { return !outvoted.isEmpty(); }
+    public boolean isPending() {
+        return !outvoted.isEmpty();
+    }
 
     private void requireMark(String file) {
         String snapshot = StoredDates.idOf(file);
@@ -91,6 +109,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     }
 
     boolean wasExposedBefore(String snapshot, long moment) {
-        return exposedAt.getOrDefault(snapshot, Long.MAX_VALUE) < moment && world.store.lostAt < exposedAt.getOrDefault(snapshot, 0L);
+        return exposedAt.getOrDefault(snapshot, Long.MAX_VALUE) < moment
+                && world.store.lostAt < exposedAt.getOrDefault(snapshot, 0L);
     }
 }

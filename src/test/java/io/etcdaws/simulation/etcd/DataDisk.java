@@ -22,8 +22,8 @@ public final class DataDisk {
     /** The disk of another machine that this one was copied from. */
     public @Nullable DataDisk original;
 
-/** Where the log ended before the disk was rolled back. */
-public int rolledBackFrom;
+    /** Where the log ended before the disk was rolled back. */
+    public int rolledBackFrom;
 
     /** The last entry that a leader has missed in this log, although its member had acknowledged it. */
     int missed;
@@ -90,9 +90,11 @@ public int rolledBackFrom;
     }
 
     /** Whether the log still lacks entries that a rollback took. */
-public boolean isRolledBack() { return rolledBackFrom > lastIndex(); }
+    public boolean isRolledBack() {
+        return rolledBackFrom > lastIndex();
+    }
 
-public boolean hasShortLog() {
+    public boolean hasShortLog() {
         return applied != null && applied.index() > lastIndex();
     }
 
@@ -105,9 +107,12 @@ public boolean hasShortLog() {
     }
 
     /** Whether the database can be read, and has the entry. */
-public boolean hasApplied(Entry entry) { Entry newest = hasShortLog() ? applied : committed; return !damaged && newest != null && newest.holds(entry); }
+    public boolean hasApplied(Entry entry) {
+        Entry newest = hasShortLog() ? applied : committed;
+        return !damaged && newest != null && newest.holds(entry);
+    }
 
-public int lastIndex() {
+    public int lastIndex() {
         return last == null ? 0 : last.index();
     }
 

@@ -46,10 +46,12 @@ public record Entry(@Nullable Entry before, int index, int term, ClusterState st
         return index + "@" + term;
     }
 
-/** The first entry of this log that the other one lacks. */
-public Optional<Entry> firstMissingIn(Entry other) {
-Optional<Entry> first = Optional.empty();
-for (Entry entry = this; entry != null && !other.holds(entry); entry = entry.before) { first = Optional.of(entry); }
-return first;
-}
+    /** The first entry of this log that the other one lacks. */
+    public Optional<Entry> firstMissingIn(Entry other) {
+        Optional<Entry> first = Optional.empty();
+        for (Entry entry = this; entry != null && !other.holds(entry); entry = entry.before) {
+            first = Optional.of(entry);
+        }
+        return first;
+    }
 }

@@ -12,5 +12,7 @@ import io.etcdaws.simulation.checker.StoredDates;
  * @param acceptsSuspect whether the operator has read that the data is suspect, and asks for it all the same
  */
 public record Question(Moment moment, long at, StoredDates stored, boolean acceptsSuspect) {
-public Question(Simulation world, Moment moment) { this(moment, world.time.now(), StoredDates.of(world), false); }
+    public Question(Simulation world, Moment moment) {
+        this(moment, world.time.now(), StoredDates.of(world), false);
+    }
 }

@@ -107,7 +107,10 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                         new Identity(data.self, data.cluster),
                         data.lastIndex(),
                         data.applied == null ? 0 : data.applied.index(),
-                        world.plan.seed() % 2 == 0 ? world.plan.version().text : "", false, Optional.ofNullable(program.machine.notedEntry.get(new Identity(data.self, data.cluster))).map(entry -> new StoppedData.Noted(entry, "/etc/sysconfig/etcd-peers.entry"))));
+                        world.plan.seed() % 2 == 0 ? world.plan.version().text : "",
+                        false,
+                        Optional.ofNullable(program.machine.notedEntry.get(new Identity(data.self, data.cluster)))
+                                .map(entry -> new StoppedData.Noted(entry, "/etc/sysconfig/etcd-peers.entry"))));
     }
 
     private boolean justStarted() {
@@ -138,16 +141,25 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 error,
                 (int) rebuilds,
                 machine.fileUnwritable ? 0 : Long.MAX_VALUE,
-                hasShortLog(), stopped().flatMap(StoppedData::rolledBackFrom), trial,
+                hasShortLog(),
+                stopped().flatMap(StoppedData::rolledBackFrom),
+                trial,
                 machine.allowedAt >= machine.bootedAt);
     }
 
-@Override public OptionalLong stoppedRevision(ClusterId cluster) {
-SimulatedInstance machine = program.machine;
-return machine.etcd != null || !world.plan.dataSeen() ? OptionalLong.empty()
-: OptionalLong.of(Stream.concat(Stream.ofNullable(machine.data), machine.setAside.stream().reduce((earlier, later) -> later).stream())
-.filter(it -> it.cluster.equals(cluster) && !it.damaged && !it.movedAway).mapToLong(it -> keysOf(it).revision()).max().orElse(0));
-}
+    @Override
+    public OptionalLong stoppedRevision(ClusterId cluster) {
+        SimulatedInstance machine = program.machine;
+        return machine.etcd != null || !world.plan.dataSeen()
+                ? OptionalLong.empty()
+                : OptionalLong.of(Stream.concat(
+                                Stream.ofNullable(machine.data),
+                                machine.setAside.stream().reduce((earlier, later) -> later).stream())
+                        .filter(it -> it.cluster.equals(cluster) && !it.damaged && !it.movedAway)
+                        .mapToLong(it -> keysOf(it).revision())
+                        .max()
+                        .orElse(0));
+    }
 
     @Override
     public MemberSnapshot stoppedSnapshot() throws IOException {
@@ -204,7 +216,10 @@ return machine.etcd != null || !world.plan.dataSeen() ? OptionalLong.empty()
     @Override
     public void allowStart() {
         SimulatedInstance machine = program.machine;
-        machine.allowedAt = world.time.now(); if (data(machine).isEmpty()) { machine.notedEntry = Map.of(); }
+        machine.allowedAt = world.time.now();
+        if (data(machine).isEmpty()) {
+            machine.notedEntry = Map.of();
+        }
         if (machine.etcd == null && machine.startedWith != machine.data) {
             machine.startedWith = machine.data;
             machine.trial = Optional.empty();

@@ -26,5 +26,7 @@ public final class Intent {
         this.goesBack = !request.until().isLatest();
     }
 
-    boolean acceptsLossOf(Clients.Write write) { return goesBack || givenUp.contains(write); }
+    boolean acceptsLossOf(Clients.Write write) {
+        return goesBack || givenUp.contains(write);
+    }
 }

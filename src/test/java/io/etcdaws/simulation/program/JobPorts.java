@@ -108,7 +108,10 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                 new MaintenancePort(world, program),
                 new BackupStore(seen -> world.store.portOf(program)),
                 this::drill,
-                this, this, this, clock,
+                this,
+                this,
+                this,
+                clock,
                 conditions,
                 this);
     }
@@ -117,7 +120,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         return saver.map(real -> (seen, stopped) -> real.save(seen, stopped).whenComplete((saved, failure) -> {
             if (failure == null) {
                 world.note(program.machine.id.value(), saved);
-                
+
             } else if (program.alive() && !(failure instanceof IOException || failure instanceof EtcdException)) {
                 broke("the last snapshot: " + failure);
             }
@@ -181,15 +184,19 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         program.machine.witnesses = Optional.of(witnesses);
     }
 
-@Override
-public OptionalLong stampOfData() {
-DataDisk data = program.machine.data;
-return data == null || !world.plan.dataSeen() ? OptionalLong.empty() : OptionalLong.of(Objects.hash(data.self, data.committed));
-}
+    @Override
+    public OptionalLong stampOfData() {
+        DataDisk data = program.machine.data;
+        return data == null || !world.plan.dataSeen()
+                ? OptionalLong.empty()
+                : OptionalLong.of(Objects.hash(data.self, data.committed));
+    }
 
-@Override
-public void note(Identity of, long entry) throws IOException {
-if (!program.alive() || program.machine.fileUnwritable) { throw new IOException("the file cannot be written"); }
-program.machine.notedEntry = Map.of(of, entry);
-}
+    @Override
+    public void note(Identity of, long entry) throws IOException {
+        if (!program.alive() || program.machine.fileUnwritable) {
+            throw new IOException("the file cannot be written");
+        }
+        program.machine.notedEntry = Map.of(of, entry);
+    }
 }

@@ -103,9 +103,9 @@ public final class Program {
     public long roundEnded = VirtualTime.NEVER;
 
     /** When a round last saw the member on this node serve. */
-public long sawMemberAt = VirtualTime.NEVER;
+    public long sawMemberAt = VirtualTime.NEVER;
 
-public boolean inRound = true;
+    public boolean inRound = true;
 
     /** When a fault last cost it the answer to a call beside the rounds. */
     public long maintenanceFailedAt = VirtualTime.NEVER;
@@ -392,8 +392,12 @@ public boolean inRound = true;
                 last = round;
                 inRound = false;
                 roundEnded = world.time.now();
-                if (round.observation().filter(seen -> seen.ownEtcd() instanceof PeerState.Serving).isPresent()) { sawMemberAt = roundEnded; }
-jobPorts.jobs.ended(round);
+                if (round.observation()
+                        .filter(seen -> seen.ownEtcd() instanceof PeerState.Serving)
+                        .isPresent()) {
+                    sawMemberAt = roundEnded;
+                }
+                jobPorts.jobs.ended(round);
                 world.round(Program.this, round);
                 settledBefore = round.settled();
             }

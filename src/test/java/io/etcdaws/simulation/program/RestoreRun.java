@@ -42,23 +42,32 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestoreRun extends SimulatedPorts {
     private static final long RUN_AGAIN = 10_000;
-    private static final int MOST_STEPS = 70; private static final int MOST_ADVICE = 4; private static final long LONGEST_THOUGHT = 30_000;
+    private static final int MOST_STEPS = 70;
+    private static final int MOST_ADVICE = 4;
+    private static final long LONGEST_THOUGHT = 30_000;
 
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
-    private final Intent intent; private final Set<Clients.Write> outOfReach = new HashSet<>(); private boolean hasOldFile; private boolean planned;
+    private final Intent intent;
+    private final Set<Clients.Write> outOfReach = new HashSet<>();
+    private boolean hasOldFile;
+    private boolean planned;
     private int stepsUntilKill = -1;
     private long taggedAt;
-    
+
     private @Nullable RestoreDisk disk;
     private @Nullable Program observer;
 
-    private RestoreRun(Simulation world, SimulatedInstance machine, Intent intent) { super(world, machine); this.intent = intent;
+    private RestoreRun(Simulation world, SimulatedInstance machine, Intent intent) {
+        super(world, machine);
+        this.intent = intent;
     }
 
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         Moment until = amount % 4 == 3 ? world.moments.draw(world.random) : Moment.LATEST;
-        RestoreRun run = new RestoreRun(world, machine, new Intent(request(Restore.Request.LATEST, until, amount % 2 == 1, false))); run.hasOldFile = true;
+        RestoreRun run = new RestoreRun(
+                world, machine, new Intent(request(Restore.Request.LATEST, until, amount % 2 == 1, false)));
+        run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
     }
@@ -68,15 +77,13 @@ public final class RestoreRun extends SimulatedPorts {
         new RestoreRun(
                         world,
                         machine,
-                        machine.unfinished.orElseGet(() -> new Intent(request(Restore.Request.LATEST, Moment.LATEST, false, false))))
+                        machine.unfinished.orElseGet(
+                                () -> new Intent(request(Restore.Request.LATEST, Moment.LATEST, false, false))))
                 .start();
     }
 
     private void start() {
-        if (!world.plan.hasPackagedUnits()
-                || !machine.runs()
-                || !machine.inGroup
-                || machine.restore != null) {
+        if (!world.plan.hasPackagedUnits() || !machine.runs() || !machine.inGroup || machine.restore != null) {
             return;
         }
         machine.restore = this;
@@ -87,54 +94,77 @@ public final class RestoreRun extends SimulatedPorts {
         });
     }
 
-private String run(RestoreDisk files) throws IOException {
-Restore.Request request = intent.request;
-world.note("operator", "restores a snapshot on " + machine + ": " + RealFiles.withoutRandomNames(request.source()) + request.until().asOption() + (request.replace() ? " --replace" : "") + (request.acceptsLoss() ? " " + DataChoice.ACCEPT_LOSS : ""));
-try (Restore restore = restore(files.directory, files, request)) {
-Question question = new Question(request.until(), world.time.now(), StoredDates.of(world), intent.acceptsSuspect);
-RestorePlan plan = restore.plan();
-lookAround();
-planned = true;
-if (plan instanceof RestorePlan.Begin begin) { world.moments.planned(question, begin); }
-if (request.replace()) { intent.givenUp.addAll(outOfReach); }
-taggedAt = world.time.now();
-restore.apply(plan);
-machine.unfinished = Optional.empty();
-world.coverage.acted(plan instanceof RestorePlan.Begin ? "restored a cluster" : "finished an interrupted restore");
-return "is done";
-} catch (AdvisedRefusal e) {
-say(String.valueOf(e.getMessage()));
-follow(e);
-return "is refused";
-} catch (CommandFailed | IOException e) {
-say(String.valueOf(e.getMessage()));
-}
-if (planned || !hasOldFile) { return "fails"; }
-hasOldFile = false;
-intent.goesBack = true;
-intent.request = request(oldFile().toString(), Moment.LATEST, request.replace(), false);
-return run(files);
-}
+    private String run(RestoreDisk files) throws IOException {
+        Restore.Request request = intent.request;
+        world.note(
+                "operator",
+                "restores a snapshot on " + machine + ": " + RealFiles.withoutRandomNames(request.source())
+                        + request.until().asOption() + (request.replace() ? " --replace" : "")
+                        + (request.acceptsLoss() ? " " + DataChoice.ACCEPT_LOSS : ""));
+        try (Restore restore = restore(files.directory, files, request)) {
+            Question question =
+                    new Question(request.until(), world.time.now(), StoredDates.of(world), intent.acceptsSuspect);
+            RestorePlan plan = restore.plan();
+            lookAround();
+            planned = true;
+            if (plan instanceof RestorePlan.Begin begin) {
+                world.moments.planned(question, begin);
+            }
+            if (request.replace()) {
+                intent.givenUp.addAll(outOfReach);
+            }
+            taggedAt = world.time.now();
+            restore.apply(plan);
+            machine.unfinished = Optional.empty();
+            world.coverage.acted(
+                    plan instanceof RestorePlan.Begin ? "restored a cluster" : "finished an interrupted restore");
+            return "is done";
+        } catch (AdvisedRefusal e) {
+            say(String.valueOf(e.getMessage()));
+            follow(e);
+            return "is refused";
+        } catch (CommandFailed | IOException e) {
+            say(String.valueOf(e.getMessage()));
+        }
+        if (planned || !hasOldFile) {
+            return "fails";
+        }
+        hasOldFile = false;
+        intent.goesBack = true;
+        intent.request = request(oldFile().toString(), Moment.LATEST, request.replace(), false);
+        return run(files);
+    }
 
-/** Notes what the operator finds in the group while the command runs. */
-private void lookAround() {
-outOfReach.addAll(world.losses.outOfReachOf(machine));
-boolean servesOrIsCorrupt = world.leader().isPresent() || world.etcd.anyProcess(it -> world.api.database(it.disk).corrupt());
-intent.goesBack |= !planned && intent.advised == 0 && intent.request.replace() && servesOrIsCorrupt;
-}
+    /** Notes what the operator finds in the group while the command runs. */
+    private void lookAround() {
+        outOfReach.addAll(world.losses.outOfReachOf(machine));
+        boolean servesOrIsCorrupt = world.leader().isPresent()
+                || world.etcd.anyProcess(it -> world.api.database(it.disk).corrupt());
+        intent.goesBack |= !planned && intent.advised == 0 && intent.request.replace() && servesOrIsCorrupt;
+    }
 
-private void follow(AdvisedRefusal refusal) {
-lookAround();
-Advice advice = refusal.advice();
-intent.request = intent.request.following(advice);
-if (advice.acceptsLoss() || !intent.request.isLatest() || !advice.until().isLatest()) { intent.givenUp.addAll(outOfReach); }
-intent.acceptsSuspect |= String.valueOf(refusal.getMessage()).contains("suspect");
-if (++intent.advised > MOST_ADVICE) { return; }
-world.coverage.acted("followed the advice of a restore");
-long thought = world.random.nextLong(LONGEST_THOUGHT);
-world.operator.staysBusyFor(thought);
-world.time.after(thought, () -> new RestoreRun(world, advice.on().flatMap(world.aws::machine).orElse(machine), intent).start());
-}
+    private void follow(AdvisedRefusal refusal) {
+        lookAround();
+        Advice advice = refusal.advice();
+        intent.request = intent.request.following(advice);
+        if (advice.acceptsLoss()
+                || !intent.request.isLatest()
+                || !advice.until().isLatest()) {
+            intent.givenUp.addAll(outOfReach);
+        }
+        intent.acceptsSuspect |= String.valueOf(refusal.getMessage()).contains("suspect");
+        if (++intent.advised > MOST_ADVICE) {
+            return;
+        }
+        world.coverage.acted("followed the advice of a restore");
+        long thought = world.random.nextLong(LONGEST_THOUGHT);
+        world.operator.staysBusyFor(thought);
+        world.time.after(
+                thought,
+                () -> new RestoreRun(
+                                world, advice.on().flatMap(world.aws::machine).orElse(machine), intent)
+                        .start());
+    }
 
     private Path oldFile() throws IOException {
         Path file =
@@ -147,7 +177,8 @@ world.time.after(thought, () -> new RestoreRun(world, advice.on().flatMap(world.
         boolean replace = intent.request.replace()
                 || machine.unfinished.filter(it -> it.request.replace()).isPresent();
         world.each(invariant -> invariant.restores(data.cluster, replace, taggedAt));
-        world.moments.placed(data); world.losses.placed(Objects.requireNonNull(data.committed), machine.unfinished.orElse(intent)::acceptsLossOf);
+        world.moments.placed(data);
+        world.losses.placed(Objects.requireNonNull(data.committed), machine.unfinished.orElse(intent)::acceptsLossOf);
     }
 
     public void kill() {
@@ -181,7 +212,8 @@ world.time.after(thought, () -> new RestoreRun(world, advice.on().flatMap(world.
 
     @Override
     public Observation observe() throws CommandFailed {
-        lookAround(); CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
+        lookAround();
+        CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
         world.time.after(0, () -> {
             if (!process.killed) {
                 observer = new Program(world, machine, Mode.PLAN, answer::complete);
@@ -189,7 +221,9 @@ world.time.after(thought, () -> new RestoreRun(world, advice.on().flatMap(world.
         });
         Observation seen =
                 Threads.await(answer).orElseThrow(() -> new CommandFailed(ExitCode.AWS, "AWS does not answer"));
-        pass(0); lookAround(); if (seen.waitsAt(Transition.TERMINATING)) {
+        pass(0);
+        lookAround();
+        if (seen.waitsAt(Transition.TERMINATING)) {
             world.hooks.extend(machine, Transition.TERMINATING);
         }
         return seen;

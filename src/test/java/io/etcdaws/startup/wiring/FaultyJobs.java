@@ -51,7 +51,8 @@ public final class FaultyJobs implements AutoCloseable {
                 new BackupStore(seen -> faulty(SnapshotStore.class)),
                 faulty(Drill.class),
                 faulty(OwnDisk.class),
-                faulty(WitnessStore.class), faulty(EntryStore.class),
+                faulty(WitnessStore.class),
+                faulty(EntryStore.class),
                 clock,
                 conditions,
                 (seen, intervention, outcome) -> {});

@@ -79,7 +79,9 @@ public final class JobBench implements Jobs.Reports {
                 client,
                 new BackupStore(seen -> store),
                 drill,
-                disk, witnesses, answering(EntryStore.class, Map.of()),
+                disk,
+                witnesses,
+                answering(EntryStore.class, Map.of()),
                 clock,
                 conditions,
                 this);
