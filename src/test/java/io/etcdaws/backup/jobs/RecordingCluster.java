@@ -59,8 +59,9 @@ final class RecordingCluster implements AutoCloseable {
         private Program(String node) {
             seen = observationOf(node);
             jobs.store = store;
-            Supplier<Object> noHash =
-                    () -> CompletableFuture.failedFuture(new EtcdException(EtcdException.Kind.UNSUPPORTED, "no hash"));
+            Object refused =
+                    CompletableFuture.failedFuture(new EtcdException(EtcdException.Kind.UNSUPPORTED, "no hash"));
+            Supplier<Object> noHash = () -> refused;
             jobs.client = JobBench.answering(
                     MaintenanceClient.class, Map.of("changesOf", () -> etcd, "preload", noHash, "status", noHash));
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
