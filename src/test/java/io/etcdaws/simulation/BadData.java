@@ -83,6 +83,10 @@ public final class BadData {
         }
     }
 
+    public boolean hasChangedValues() {
+        return changedValues > 0;
+    }
+
     public static boolean isBad(DataDisk data) {
         return data.damaged || data.hasLostEntries() || data.wrongValues != 0;
     }

@@ -116,7 +116,7 @@ public final class Mutant {
                 then(Kind.OPERATOR_HOST, 0, 0, 2_000, 5, 8).lastingLong();
             case COPIED_DATA_NEVER_STARTS -> then(Kind.COPY_DISK, 1, 0, 5_000);
             case VOTER_STAYS_UNTIL_REPLACED -> then(Kind.REFRESH, 1, 0, 5_000).with(Option.HOOKS);
-            case SHUTDOWN_WAITS_FOR_SNAPSHOT ->
+            case SHUTDOWN_WAITS_FOR_SNAPSHOT, SHUTDOWN_STOPS_ETCD ->
                 then(Kind.SHUT_DOWN, 0, 20_000, 25_000, 40).with(Option.HOOKS, Option.SNAPSHOTS);
             case ONE_ROOT_VOLUME_AT_A_TIME ->
                 then(Kind.REPLACE_ROOT_VOLUMES, 0, 40_000, 60_000).with(Option.HOOKS);
@@ -227,6 +227,17 @@ public final class Mutant {
                         .then(Kind.LOSE_FILE, 0, 20_000, 45_000, 1, 40)
                         .with(Option.RECORDING)
                         .caughtBy("MomentsAreExact");
+            case LATEST_TAKES_THE_CHANGES ->
+                then(Kind.LOSE_ALL, 0, 30_000, 60_000)
+                        .with(Option.HOOKS, Option.RECORDING)
+                        .caughtBy("LossCostsSeconds");
+            case SUSPECT_SNAPSHOTS_ARE_MARKED ->
+                then(Kind.FREEZE_ETCD, 2, 15_000, 20_000, 40)
+                        .then(Kind.DIVERGE, 0, 20_000, 50_000)
+                        .with(Option.RECORDING)
+                        .caughtBy("WrongSnapshotsAreMarked");
+            case ROLLBACK_IS_NOTICED ->
+                then(Kind.ROLL_BACK_NEEDED_DISK, 1, 10_000, 20_000, 30).caughtBy("NoWriteIsLost");
             case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };

@@ -1,9 +1,11 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.V2Keys;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.OwnDataCheck;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
@@ -105,9 +107,9 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     @Override
     public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
         if (plan instanceof ToFile to) {
-            return save(to, ClusterAccess.of(session));
+            return V2Keys.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
         }
-        return plan instanceof ToStore to ? save(to, session) : describe(plan);
+        return plan instanceof ToStore to ? V2Keys.addTo(save(to, session), session, to.seen()) : describe(plan);
     }
 
     private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
@@ -130,7 +132,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
         Instant now = snapshots.now();
         Provenance provenance = Provenance.agreed(Optional.of(now).filter(it -> plan.agrees()));
         return snapshots
-                .from(provenance)
+                .from(provenance, Confirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
                 .saveFrom(
                         () -> ClusterAccess.of(session)
                                 .snapshot(plan.seen().self().address()),

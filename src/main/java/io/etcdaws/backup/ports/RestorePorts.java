@@ -1,6 +1,8 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -9,7 +11,10 @@ import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Session;
@@ -37,6 +42,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         /** Observes the group, its peers and this node as they are now. */
         Observation observe() throws CommandFailed;
 
+        /** What EC2 says about instances outside the group. */
+        Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation observation) throws CommandFailed;
+
         void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
     }
 
@@ -55,6 +63,11 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */
         MemberSnapshot snapshotOf(Address member);
+
+        Confirmer confirmer(Observation observation);
+
+        /** The quota that etcd is set up with on this node, or else that of a member that serves; empty if neither is known. */
+        Optional<Quota> quota();
 
         /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
         void endOldAlarms(Observation observation);
@@ -92,6 +105,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         default Instant now() {
             return Instant.now();
         }
+
+        /** The present boot; empty if the system does not report it. */
+        Optional<Boot> boot();
 
         /** Measures waits, because the wall clock may step. */
         default Supplier<Duration> stopwatch() {

@@ -223,10 +223,13 @@ public final class ClusterRecorder {
     }
 
     private void standBy(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
-        if (!turn.hasCome(unsavedFor(), parts.interval()) && !recordsHere) {
+        if (!isNeeded(turn)) {
             return;
         }
-        saved.refresh();
+        saved.refreshRecent();
+        if (isNeeded(turn)) {
+            saved.refresh();
+        }
         times.saved(saved.revision());
         behind = unsavedFor();
         boolean goesOn = recordsHere && turn.eligible();
@@ -235,6 +238,10 @@ public final class ClusterRecorder {
         if (saved.revision() > 0 && (goesOn || turn.hasCome(behind, parts.interval()))) {
             begin(member, ofMember, turn);
         }
+    }
+
+    private boolean isNeeded(RecorderTurn turn) {
+        return recordsHere || turn.hasCome(unsavedFor(), parts.interval());
     }
 
     private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {

@@ -4,8 +4,10 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.ExpectedQuota;
 import io.etcdaws.backup.rules.restore.RestoredRevision;
 import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.Node;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
 record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
@@ -39,6 +42,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
     Prepared prepare(Source source, long highestRevision, Node self) throws IOException, CommandFailed {
         List<String> findings = new ArrayList<>();
         Database database = database(source, findings);
+        fitQuota(database, source, findings);
         Candidate data = database.data();
         long size = Files.size(database.file());
         long revision = data.version().revision();
@@ -60,11 +64,23 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
 
     /** Fetches and checks the data, and replays its changes. Adds what the operator should know to the findings. */
     Database database(Source source, List<String> findings) throws IOException, CommandFailed {
-        return source.changes().isPresent() ? replayed(source, findings) : fetched(source);
+        return source.changes().isPresent() ? replayed(source, findings) : fetched(source, findings);
     }
 
-    private Database fetched(Source source) throws IOException, CommandFailed {
+    /** See {@link QuotaFit}. */
+    void fitQuota(Database database, Source source, List<String> findings) throws IOException {
+        OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
+        new QuotaFit(
+                        ports.operator(),
+                        tool,
+                        workspace,
+                        ExpectedQuota.of(ports.peers().quota(), ofSnapshot))
+                .apply(database.file(), findings);
+    }
+
+    private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
         SnapshotFile file = fetch(source);
+        source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         Candidate data = source.candidate();
         boolean unchecked = data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum();
         return new Database(unchecked ? data.at(tool.revision(data.description(), file.path())) : data, file.path());
@@ -106,6 +122,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         }
         findings.add(ReplayPlan.describe(result, changes));
         findings.addAll(suspect);
+        source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         return new Database(source.candidate().at(result.revision()), result.database());
     }
 
@@ -152,8 +169,8 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
             ScratchDirectory.deleteTree(workspace.file("trial"));
             return "It is not proven that etcd serves this data, because " + e.getMessage();
         } catch (IOException e) {
-            String from = source.etcdVersion()
-                    .map(it -> "It is from etcd " + it + ". ")
+            String from = source.description()
+                    .map(it -> "It is from etcd " + it.etcdVersion() + ". ")
                     .orElse("");
             throw new IOException(
                     source.candidate().description() + " cannot be used: " + e.getMessage() + ". " + from

@@ -1,12 +1,10 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.UnknownFormat;
-import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -19,6 +17,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ReplaceableData;
@@ -42,7 +41,7 @@ import java.util.function.Supplier;
  *   <li>write the group's present tag again, which shows that this node may write it;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
  *   <li>stop etcd here and set its data aside;
- *   <li>wait until no other node can start the old cluster any more, see {@link Restoring};
+ *   <li>wait until no other node can start the old cluster any more, see {@link Fencing}. Cancel if one has newer data;
  *   <li>put the new data in place. etcd's unit then starts by itself;
  *   <li>wait until the cluster serves, and complete the tag.
  * </ol>
@@ -51,10 +50,6 @@ import java.util.function.Supplier;
  * anew.
  */
 public final class Restore implements Closeable {
-    /** After this time the group's tag was not late, but was overwritten by another node. */
-    private static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
-
-    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** After this time etcd's unit does not seem to start it. */
     private static final Duration TIME_TO_START = Duration.ofSeconds(20);
@@ -70,6 +65,7 @@ public final class Restore implements Closeable {
      * @param acceptsLoss whether {@code latest} may be older than data that this node cannot get
      * @param confirmed whether the operator has agreed before seeing the plan
      * @param timeout how long the restore waits for the other nodes, and for etcd
+     * @param typedTimes the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
      */
     public record Request(
             String source,
@@ -79,11 +75,61 @@ public final class Restore implements Closeable {
             boolean replace,
             boolean acceptsLoss,
             boolean confirmed,
-            Duration timeout) {
-        public static final String LATEST = "latest";
+            Duration timeout,
+            String typedTimes) {
+
+        public static final String LATEST = Advice.LATEST;
+
+        /** With exact times, if any. */
+        public Request(
+                String source,
+                Optional<URI> location,
+                Moment until,
+                Optional<Instant> asOf,
+                boolean replace,
+                boolean acceptsLoss,
+                boolean confirmed,
+                Duration timeout) {
+            this(source, location, until, asOf, replace, acceptsLoss, confirmed, timeout, "");
+        }
+
+        /** Whether it asks for the end of a backup, and not for a snapshot or a moment. */
+        public boolean wantsLatest() {
+            return (isLatest() || location.isPresent()) && until.isLatest();
+        }
+
+        /** The same command with exact times. */
+        public Advice exactly() {
+            return new Advice(source, until, asOf, replace, acceptsLoss, Optional.empty());
+        }
+
+        /** Whether a snapshot without a description may lead to the data, and one that cannot be read is no obstacle. */
+        boolean trustsAnySnapshot() {
+            return acceptsLoss && until.revision().isPresent();
+        }
+
+        /** What two runs of one command line have in common. */
+        String typed() {
+            return typedTimes.isEmpty()
+                    ? data()
+                    : source + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
+        }
 
         public boolean isLatest() {
             return source.equals(LATEST);
+        }
+
+        /** The request of an operator who runs the advised command in the same way as this one. */
+        public Request following(Advice advice) {
+            return new Request(
+                    advice.source(),
+                    SnapshotLocations.parseArgument(advice.source()),
+                    advice.until(),
+                    advice.asOf(),
+                    advice.replace(),
+                    advice.acceptsLoss(),
+                    confirmed,
+                    timeout);
         }
 
         DataChoice.Criteria criteria(Moment resolved, boolean goesBack) {
@@ -128,6 +174,8 @@ public final class Restore implements Closeable {
     private final RestorePlanner planner;
     private final Workspace workspace;
     private final RestoredData data;
+    private final GroupWatch group;
+    private final Fencing fencing;
     private final Request request;
 
     public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) {
@@ -135,22 +183,42 @@ public final class Restore implements Closeable {
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
         this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request);
+        this.group = new GroupWatch(ports, request);
+        this.fencing = new Fencing(group, data, tool);
         this.request = request;
     }
 
     /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
     public RestorePlan plan() throws CommandFailed, IOException {
         data.requireOwner();
-        Observation seen = observe();
+        Observation seen = group.observe();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
-        Optional<Instant> placedAt = data.placedAt();
+        Optional<Instant> placedAt = data.sincePlaced(ports.machine()).map(seen.now()::minus);
+        boolean goesBack = data.restoresThePast();
         Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, placedAt, seen));
-        Optional<ClusterId> underWay = placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, seen)));
+        Optional<ClusterId> underWay =
+                placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, goesBack, seen)));
         if (underWay.isPresent() && isSameRequest()) {
             return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
         }
-        refuse(Restoring.mayBegin(seen, request.replace()));
+        GroupWatch.refuse(Restoring.mayBegin(seen, request.replace()));
+        requireSameTimes();
         return planner.plan(seen);
+    }
+
+    /** A relative time has moved since a run that cannot be finished. Only the operator knows which of the two is meant. */
+    private void requireSameTimes() throws CommandFailed, IOException {
+        Optional<String> begun = data.begun().filter(it -> !it.equals(request.data()));
+        if (begun.isPresent() && data.wasTypedAs(request.typed())) {
+            Advice earlier = request.exactly().withTimesOf(begun.get());
+            throw new AdvisedRefusal(
+                    ExitCode.REFUSED,
+                    "the same command was interrupted on this node. It meant " + begun.get() + " then, and means "
+                            + request.data()
+                            + " now. Nothing was changed. Give the exact time",
+                    "To restore what it meant then",
+                    earlier);
+        }
     }
 
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
@@ -176,6 +244,11 @@ public final class Restore implements Closeable {
             finish(plan.cluster());
         } else {
             takeLock();
+            Observation seen = group.observe();
+            if (seen.dataDirectory().holdsData()) {
+                saveReplaced(group.requireMayBegin());
+            }
+            fencing.resume(seen);
             place(plan.cluster(), plan.self());
         }
         return plan.cluster();
@@ -195,11 +268,11 @@ public final class Restore implements Closeable {
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
     private boolean isSameRequest() throws CommandFailed, IOException {
         Optional<String> begun = data.begun();
-        if (begun.isEmpty()
-                || (begun.get().equals(request.data()) && !data.isNewerThanRestore(Path.of(request.source())))) {
+        boolean same = begun.equals(Optional.of(request.data())) || data.wasTypedAs(request.typed());
+        if (begun.isEmpty() || (same && !data.isNewerThanRestore(Path.of(request.source())))) {
             return true;
         }
-        if (!request.replace() && begun.get().equals(request.data())) {
+        if (!request.replace() && same) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     request.source()
@@ -215,30 +288,8 @@ public final class Restore implements Closeable {
         return false;
     }
 
-    /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
-    private Observation observe() throws CommandFailed {
-        Observation seen = ports.aws().observe();
-        refuse(UnknownFormat.in(seen));
-        return seen;
-    }
-
-    /** The group as it is now, if a restore may begin in it. */
-    private Observation requireMayBegin() throws CommandFailed {
-        Observation seen = observe();
-        refuse(Restoring.mayBegin(seen, request.replace()));
-        return seen;
-    }
-
-    private static void refuse(Optional<Refuse> refusal) throws CommandFailed {
-        if (refusal.isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    refusal.get().reason().why() + "; " + refusal.get().fix());
-        }
-    }
-
     private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
-        Observation seen = requireMayBegin();
+        Observation seen = group.requireMayBegin();
         if (!request.replace() && plan.choice().known().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
         }
@@ -247,7 +298,7 @@ public final class Restore implements Closeable {
             ports.aws().writeTag(present.get(), seen);
         }
         saveReplaced(seen);
-        ClusterId restored = claimWith(plan);
+        ClusterId restored = claimWith(plan, seen);
         place(restored, seen.self());
         return restored;
     }
@@ -256,34 +307,27 @@ public final class Restore implements Closeable {
     private Observation awaitLoss() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
         ports.operator().say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
-        Observation seen = requireMayBegin();
+        Observation seen = group.requireMayBegin();
         while (!Restoring.isLost(waited.get())) {
-            ports.machine().sleep(PAUSE);
-            seen = requireMayBegin();
+            ports.machine().sleep(GroupWatch.PAUSE);
+            seen = group.requireMayBegin();
         }
         return seen;
     }
 
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
-    private ClusterId claimWith(RestorePlan.Begin plan) throws CommandFailed, IOException {
-        Observation seen = requireMayBegin();
-        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> DataInventory.running(ports, seen));
-        if (newer.isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    newer.get()
-                            + " has later changes than the plan showed. Nothing was changed. Run this command again");
-        }
-        try {
-            ClusterId restored = data.begin(
-                    plan.directory(), request.data(), plan.choice().criteria().goesBack());
-            ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
-            claim(restored, seen);
-            return restored;
-        } catch (CommandFailed | IOException | RuntimeException e) {
-            data.cleanUp();
-            throw e;
-        }
+    private ClusterId claimWith(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
+        GroupWatch.requireUnchanged(new OutsideSearch(ports, data, plan.choice()).check(plan.data(), before));
+        Observation seen = group.requireMayBegin();
+        GroupWatch.requireUnchanged(plan.choice()
+                .overtaking(plan.data(), () -> DataInventory.running(ports, seen))
+                .map(newer -> newer + " has later changes than the plan showed"));
+        // The data and its notes stay if the tag fails, because AWS may have applied it.
+        ClusterId restored =
+                data.begin(plan.directory(), request, plan.choice().criteria().goesBack());
+        ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
+        fencing.begin(restored, plan.choice().limit(plan.data()), seen);
+        return restored;
     }
 
     /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
@@ -299,15 +343,11 @@ public final class Restore implements Closeable {
         }
     }
 
-    private void claim(ClusterId restored, Observation seen) throws CommandFailed {
-        ports.aws().writeTag(Restoring.tag(restored, seen, request.replace()), seen);
-    }
-
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
         data.setOldAside(ports.machine().now())
                 .ifPresent(path -> ports.operator().say("The data that was on this node is kept in " + path));
-        awaitOthers(restored, self);
-        data.putInPlace(self.id());
+        fencing.await(restored, self);
+        data.putInPlace(self.id(), ports.machine().boot());
         ports.operator().say("The restored data is in place; etcd starts with it now");
         // From here on etcd's unit may start it.
         ports.machine().unlock();
@@ -317,87 +357,27 @@ public final class Restore implements Closeable {
     private void takeLock() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
-            pause(
+            group.pause(
                     waited.get(),
                     "another etcd-aws process on this node holds the lock. Run this again when it has finished");
         }
     }
 
-    /** Waits until no other node can start the old cluster any more. */
-    private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
-        Supplier<Duration> waited = ports.machine().stopwatch();
-        Supplier<Duration> sinceTag = ports.machine().stopwatch();
-        String told = "";
-        Observation seen = observe();
-        Restoring.Start start = Restoring.mayStart(restored, seen);
-        int answers = 1;
-        while (!start.isAllowedAfter(answers)) {
-            String instances = String.join(", ", start.instances());
-            String open = switch (start.kind()) {
-                case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
-                case MUST_WAIT -> "these nodes to set their data aside: " + instances;
-                case OVERTAKEN ->
-                    throw new CommandFailed(
-                            ExitCode.REFUSED,
-                            "another restore has begun on " + instances + " and continues there; this one ends");
-                case CANCELLED -> {
-                    if (!request.replace()) {
-                        ports.aws().writeTag(start.before().orElseThrow(), seen);
-                    }
-                    cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
-                    yield told;
-                }
-                case UNTAGGED -> {
-                    if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
-                        cancelOrClaimAgain(restored, self); // Another node has cancelled it.
-                        sinceTag = ports.machine().stopwatch();
-                    }
-                    yield told;
-                }
-            };
-            if (!open.equals(told)) {
-                ports.operator().say("Waiting for " + open);
-                told = open;
-            }
-            pause(
-                    waited.get(),
-                    "a node can still start the old cluster. Gave up waiting for " + open
-                            + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
-            seen = observe();
-            Restoring.Start next = Restoring.mayStart(restored, seen);
-            answers = next.equals(start) ? answers + 1 : 1;
-            start = next;
-        }
-    }
-
-    private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
-        if (request.replace()) {
-            claim(restored, requireMayBegin());
-            return;
-        }
-        data.putBack(self.id());
-        data.cleanUp();
-        throw new CommandFailed(
-                ExitCode.REFUSED,
-                "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
-                        + " later writes, add --replace");
-    }
-
     private void finish(ClusterId restored) throws CommandFailed, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         boolean reminded = false;
-        Observation seen = observe();
+        Observation seen = group.observe();
         while (!Restoring.servesHere(restored, seen)) {
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
                 ports.operator().say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
-            pause(
+            group.pause(
                     waited.get(),
                     "etcd does not serve the restored data. If its unit does not run: systemctl start etcd. Otherwise see its log:"
                             + " journalctl -u etcd. Then run this command again");
-            seen = observe();
+            seen = group.observe();
         }
         endOldAlarms(restored, seen);
         ports.aws().writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
@@ -411,12 +391,5 @@ public final class Restore implements Closeable {
         if (Restoring.hasOldAlarm(restored, seen)) {
             ports.peers().endOldAlarms(seen);
         }
-    }
-
-    private void pause(Duration waited, String why) throws CommandFailed {
-        if (waited.compareTo(request.timeout()) > 0) {
-            throw new CommandFailed(ExitCode.TIMED_OUT, why);
-        }
-        ports.machine().sleep(PAUSE);
     }
 }

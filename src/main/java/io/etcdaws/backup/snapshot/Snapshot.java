@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotPoint;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
  * @param members the cluster's members at that time
  * @param beforeRestore whether a restore saved it just before it replaced the cluster
  * @param times when the cluster had that revision, by the clocks of both the node and the store; empty if an earlier version has saved it
+ * @param quota of that member's database in bytes, if it is known
  */
 public record Snapshot(
         SnapshotId id,
@@ -46,7 +49,8 @@ public record Snapshot(
         List<SnapshotMember> members,
         boolean beforeRestore,
         Provenance provenance,
-        List<Evidence> times) {
+        List<Evidence> times,
+        OptionalLong quota) {
     /** {@code takenAt} is read before the data, and S3 rounds it down. */
     private static final Duration AFTER_TAKEN_AT = Duration.ofSeconds(2);
 
@@ -76,7 +80,18 @@ public record Snapshot(
             String sha256,
             String etcdVersion,
             List<SnapshotMember> members) {
-        this(id, takenAt, revision, size, sha256, etcdVersion, members, false, Provenance.UNKNOWN, List.of());
+        this(
+                id,
+                takenAt,
+                revision,
+                size,
+                sha256,
+                etcdVersion,
+                members,
+                false,
+                Provenance.UNKNOWN,
+                List.of(),
+                OptionalLong.empty());
     }
 
     public boolean isSuspect() {
@@ -94,7 +109,8 @@ public record Snapshot(
                 members,
                 beforeRestore,
                 provenance.asSuspect(),
-                times);
+                times,
+                quota);
     }
 
     /** What it proves about the time of its revision. */
@@ -136,6 +152,9 @@ public record Snapshot(
         }
         provenance.member().ifPresent(member -> json.addProperty("savedBy", member.toString()));
         provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
+        provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
+        provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
+        quota.ifPresent(bytes -> json.addProperty("quota", bytes));
         times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
         if (isSuspect()) {
             json.addProperty("suspect", true);
@@ -154,7 +173,14 @@ public record Snapshot(
                         size / 1e6,
                         etcdVersion)
                 + (beforeRestore ? ", before a restore" : "")
-                + (isSuspect() ? ", suspect: " + Provenance.WHY_SUSPECT : "");
+                + provenance.remark();
+    }
+
+    /** The line for those who use it, if no second member has confirmed it. */
+    public Optional<String> doubt() {
+        return provenance
+                .whyUnconfirmed()
+                .map(why -> "No second member has confirmed the keys of this snapshot, because " + why);
     }
 
     /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */
@@ -186,13 +212,22 @@ public record Snapshot(
                     new Provenance(
                             text(json, "savedBy").map(MemberId::parseHex),
                             text(json, "agreedAt").map(Instant::parse),
-                            new JsonPrimitive(true).equals(json.get("suspect"))),
-                    timesIn(json));
+                            new JsonPrimitive(true).equals(json.get("suspect")),
+                            confirmationIn(json)),
+                    timesIn(json),
+                    text(json, "quota").stream().mapToLong(Long::parseLong).findAny());
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static Optional<Confirmation> confirmationIn(JsonObject json) {
+        return text(json, "confirmedBy")
+                .<Confirmation>map(id -> new Confirmation.Confirmed(MemberId.parseHex(id)))
+                .or(() -> text(json, "unconfirmed")
+                        .map(why -> new Confirmation.Unconfirmed(why.replaceAll("\\p{Cntrl}", " "))));
     }
 
     private static String fieldOf(Evidence.Side side) {

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +52,7 @@ import java.util.stream.Stream;
 public final class Snapshots {
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
-    private static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
+    static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
     private static final String DRILLED = ".drilled";
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
@@ -60,10 +61,14 @@ public final class Snapshots {
     private final SnapshotStore store;
     private final String prefix;
     private final boolean beforeRestore;
-    private final Provenance provenance;
+    private final Function<MemberSnapshot, Provenance> provenance;
     private final SuspectMarks marks;
 
-    private Snapshots(SnapshotStore store, String prefix, boolean beforeRestore, Provenance provenance) {
+    private Snapshots(
+            SnapshotStore store,
+            String prefix,
+            boolean beforeRestore,
+            Function<MemberSnapshot, Provenance> provenance) {
         this.provenance = provenance;
         this.marks = new SuspectMarks(store, prefix);
         this.beforeRestore = beforeRestore;
@@ -72,10 +77,10 @@ public final class Snapshots {
     }
 
     public static Snapshots of(SnapshotStore store, String group) {
-        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, Provenance.UNKNOWN);
+        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, any -> Provenance.UNKNOWN);
     }
 
-    StoredGroup group() {
+    public StoredGroup group() {
         return StoredGroup.of(store, prefix.substring(0, prefix.length() - 1));
     }
 
@@ -84,9 +89,9 @@ public final class Snapshots {
         return new Snapshots(store, prefix, true, provenance);
     }
 
-    /** The same, but what it saves has this provenance. */
-    public Snapshots from(Provenance member) {
-        return new Snapshots(store, prefix, beforeRestore, member);
+    /** The same, but what it saves has this provenance, and is confirmed by other members. */
+    public Snapshots from(Provenance member, Confirmer confirmer) {
+        return new Snapshots(store, prefix, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
     }
 
     /** The changes that were recorded between the snapshots of a cluster. */
@@ -99,6 +104,15 @@ public final class Snapshots {
         return store.directories(ChangeFiles.directoryOf(prefix)).stream()
                 .flatMap(name -> SnapshotId.clusterOf(name).stream())
                 .toList();
+    }
+
+    /** For messages: where the changes of all clusters belong. */
+    public String placeOfChanges() {
+        return urlOf(ChangeFiles.directoryOf(prefix));
+    }
+
+    private String urlOf(String name) {
+        return store.toString().replaceFirst("/$", "") + "/" + name;
     }
 
     /** The names of all snapshots, readable or not, the newest first. */
@@ -142,7 +156,7 @@ public final class Snapshots {
     /** For messages: where the snapshots are. */
     @Override
     public String toString() {
-        return store.toString().replaceFirst("/$", "") + "/" + prefix;
+        return urlOf(prefix);
     }
 
     /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. */
@@ -164,11 +178,12 @@ public final class Snapshots {
                 .map(Snapshot::point);
     }
 
-    /** The snapshots with a description and without a mark, the newest first. */
+    /** The snapshots with both files and without a mark, the newest first. */
     public Stream<SnapshotId> unmarked() throws IOException {
         List<String> names = store.list(prefix);
         Set<SnapshotId> marked = marks.in(names);
-        return ids(names, DESCRIPTION::equals).filter(id -> !marked.contains(id));
+        Set<SnapshotId> withData = ids(names, DATA::equals).collect(Collectors.toSet());
+        return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
     }
 
     /** The snapshot of this name, unless it cannot be read or is suspect. */
@@ -293,8 +308,9 @@ public final class Snapshots {
         return beforeRestore;
     }
 
-    Provenance provenance() {
-        return provenance;
+    /** Blocks while the other members are asked. */
+    Provenance provenanceOf(MemberSnapshot sent) {
+        return provenance.apply(sent).savedBy(sent.from());
     }
 
     SnapshotWriter writer() {

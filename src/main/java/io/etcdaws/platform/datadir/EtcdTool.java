@@ -74,10 +74,14 @@ public record EtcdTool(Path program, Runner runner) {
         } catch (Failed e) {
             throw new DamagedSnapshot(name, "its database does not pass the check (" + e.reason + ")");
         }
-        return JsonParser.parseString(said.substring(said.lastIndexOf("{\"hash\"")))
+        long lastChange = JsonParser.parseString(said.substring(said.lastIndexOf("{\"hash\"")))
                 .getAsJsonObject()
                 .get("revision")
                 .getAsLong();
+        // The tool does not count a last change that a compaction has removed.
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return Math.max(lastChange, file.compacted());
+        }
     }
 
     /**
@@ -114,6 +118,11 @@ public record EtcdTool(Path program, Runner runner) {
                 ",absent=http://127.0.0.1:0");
         command.add("--skip-hash-check");
         run(command);
+    }
+
+    /** Frees the unused space in the database of a data directory that no etcd uses. */
+    public void defragment(Path dataDirectory) throws IOException {
+        run(List.of("defrag", "--data-dir=" + dataDirectory));
     }
 
     private static List<String> command(Path snapshot, Path target, NewMember member, String otherMembers) {

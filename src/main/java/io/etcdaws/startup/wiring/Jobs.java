@@ -1,5 +1,6 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.jobs.BackupParts;
 import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.jobs.DrillJob;
@@ -9,23 +10,29 @@ import io.etcdaws.backup.jobs.PruneJob;
 import io.etcdaws.backup.jobs.RecordJob;
 import io.etcdaws.backup.jobs.RestorableJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
+import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.ImmediateSnapshot;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.maintenance.DefragmentJob;
 import io.etcdaws.maintenance.DiskJob;
 import io.etcdaws.maintenance.LeaderJob;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.maintenance.QuotaJob;
+import io.etcdaws.membership.NoteEntryJob;
 import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.membership.round.LastSnapshots;
+import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
@@ -37,6 +44,7 @@ import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.proxy.ProxyJob;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +57,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
 public final class Jobs implements RoundListener {
+    private static final Duration TO_CONFIRM_LAST_SNAPSHOT = Duration.ofSeconds(5);
+
     /** Receives what the jobs have found and done. */
     public interface Reports extends BackupParts.Reports, Interventions {
         default void quota(OptionalLong bytes) {}
@@ -64,6 +74,7 @@ public final class Jobs implements RoundListener {
             Drill drill,
             OwnDisk disk,
             WitnessStore witnesses,
+            EntryStore entries,
             MonotonicClock clock,
             OpenConditions conditions,
             Jobs.Reports reports)
@@ -78,6 +89,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("restorable", RestorableJob::new),
             new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
+            new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
             new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
             new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
@@ -146,17 +158,41 @@ public final class Jobs implements RoundListener {
         return parts.settings()
                 .snapshots()
                 .location()
-                .map(location -> seen -> Threads.start("last-snapshot", () -> saveLast(parts, seen))
+                .map(location -> (seen, stopped) -> Threads.start(
+                                "last-snapshot",
+                                () -> stopped.isPresent()
+                                        ? saveStopped(parts, seen, stopped.get())
+                                        : saveLast(parts, seen))
                         .result());
+    }
+
+    private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
+        try (BackupStore own = parts.store().another()) {
+            Backup backup = new Backup(own.snapshots(seen));
+            List<Provenance> earlier = backup.catalog().readable().stream()
+                    .map(Snapshot::provenance)
+                    .toList();
+            Snapshots snapshots = backup.files()
+                    .from(Provenance.of(seen, agreement()), data -> Confirmation.ofStopped(data.from(), earlier));
+            ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
+            return ImmediateSnapshot.saveIfNewer(snapshots, backup.trusted(cluster), files::stoppedSnapshot)
+                    .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
+                            + ") from the files of the stopped etcd")
+                    .orElse("the last snapshot has all writes of the stopped etcd");
+        }
     }
 
     /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
     private String saveLast(Parts parts, Observation seen) throws IOException {
         try (BackupStore own = parts.store().another()) {
             Snapshot saved = ImmediateSnapshot.save(
-                    own.snapshots(seen).from(Provenance.of(seen, agreement())),
+                    own.snapshots(seen)
+                            .from(
+                                    Provenance.of(seen, agreement()),
+                                    parts.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
                     () -> parts.client().snapshot(parts.own(seen)));
-            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
+            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")"
+                    + saved.provenance().remark();
         }
     }
 }

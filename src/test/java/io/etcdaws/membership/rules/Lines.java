@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -168,6 +169,8 @@ public final class Lines {
             return InstanceNote.read("i-0000000a 1 c1 v2", data);
         }
         data = data.with(examination(words, data));
+        int revision = words.indexOf("revision");
+        data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
         int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }
@@ -186,6 +189,7 @@ public final class Lines {
                         rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
                         words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
                         words.contains("short_log") || words.contains("lost_entries"),
+                        Optional.empty(),
                         words.contains("other-version")
                                 ? Optional.of(new Trial(Trial.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),

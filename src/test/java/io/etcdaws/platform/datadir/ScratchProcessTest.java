@@ -1,6 +1,7 @@
 package io.etcdaws.platform.datadir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,6 +43,17 @@ class ScratchProcessTest {
 
             String last = Files.readAllLines(directory.resolve("starts")).get(2);
             assertTrue(last.endsWith("--listen-client-urls=" + etcd.endpoint().clientUrl()), last);
+        }
+    }
+
+    @Test
+    void aProcessThatRunsHasItsEndpointOnlyWhenItSaysSo() throws IOException {
+        try (ScratchProcess etcd = failing(0, "")) {
+            awaitRunning(etcd);
+            assertFalse(etcd.hasItsEndpoint());
+
+            Files.writeString(directory.resolve("log"), "serving client traffic insecurely");
+            assertTrue(etcd.hasItsEndpoint());
         }
     }
 

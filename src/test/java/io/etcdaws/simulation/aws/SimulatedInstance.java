@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.aws;
 
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
 import io.etcdaws.model.aws.Announcements;
@@ -16,6 +16,7 @@ import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.Intent;
 import io.etcdaws.simulation.program.Launcher;
 import io.etcdaws.simulation.program.Program;
 import io.etcdaws.simulation.program.RestoreRun;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -42,6 +44,9 @@ public final class SimulatedInstance {
 
     /** The file beside the peers file. */
     public Optional<Witnesses> witnesses = Optional.empty();
+
+    /** The highest log entry, in another file there. */
+    public Map<Identity, Long> notedEntry = Map.of();
 
     public InstanceState state = InstanceState.PENDING;
 
@@ -84,7 +89,7 @@ public final class SimulatedInstance {
     public final List<DataDisk> setAside = new ArrayList<>();
 
     /** The restore that an operator has begun here, until it is done. */
-    public Optional<Restore.Request> unfinished = Optional.empty();
+    public Optional<Intent> unfinished = Optional.empty();
 
     /** When etcd was last allowed to start, in milliseconds. */
     public long allowedAt = VirtualTime.NEVER;

@@ -4,6 +4,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.time.VirtualTime;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,11 +43,11 @@ public final class StoreModel {
 
     public boolean wasBehindWithNode;
 
-    /** Whether a terminating node has saved a snapshot. */
-    public boolean hasLastSnapshot;
-
     /** The descriptions whose data is lost. Data that another node uploads under the same name does not match them. */
     public final Set<String> orphans = new HashSet<>();
+
+    /** When it last lost a file. */
+    public long lostAt = VirtualTime.NEVER;
 
     private final Simulation world;
 
@@ -69,10 +70,18 @@ public final class StoreModel {
         return world.time.now() + skipped;
     }
 
+    public boolean hasSnapshot() {
+        return files.keySet().stream()
+                .anyMatch(it -> it.endsWith(".json")
+                        && !orphans.contains(it)
+                        && files.containsKey(it.replace(".json", ".db.gz")));
+    }
+
     public void lose(int number) {
         if (!files.isEmpty()) {
             String name = List.copyOf(files.keySet()).get(number % files.size());
             world.note("store", "loses " + name);
+            lostAt = world.time.now();
             if (name.endsWith(".db.gz")) {
                 orphans.add(name.replace(".db.gz", ".json"));
             }
@@ -150,6 +159,7 @@ public final class StoreModel {
                             orphans.remove(name);
                         }
                         world.note("store", "has " + name);
+                        world.each(invariant -> invariant.stored(name));
                     }
                     // The file stays even if the answer is lost.
                     gate.pass();

@@ -9,7 +9,6 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -31,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** A group has one cluster, and its nodes write peers files that etcd accepts. */
 public record FormingInvariants(Simulation world) {
@@ -145,7 +143,9 @@ public record FormingInvariants(Simulation world) {
                     && !world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, unseen.contains(id))
                     && !world.excuses(
                             Excuse.START_WITHOUT_ONCE, servedOutside.contains(id) && !world.plan.decidesStarts())
-                    && !world.excusedBy.unseenDiskFault()) {
+                    && world.machines().stream()
+                            .filter(it -> holders.contains(it) || it.hasData(data -> data.cluster.equals(id)))
+                            .noneMatch(world.excusedBy::unseenDiskFault)) {
                 throw violated("cluster " + id + " has formed beside " + others
                         + (tagged ? ", which the group's tag names" : ", whose data are still there"));
             }
@@ -254,6 +254,9 @@ public record FormingInvariants(Simulation world) {
 
     /** etcd would accept every peers file at the moment it is written. */
     final class FilesAreAccepted extends Invariant {
+        /** On these machines, etcd may have made data with an earlier file. */
+        private final Set<SimulatedInstance> hadFile = new HashSet<>();
+
         private long changedAt = VirtualTime.NEVER;
 
         @Override
@@ -286,6 +289,7 @@ public record FormingInvariants(Simulation world) {
                     .ifPresent(why -> {
                         throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text);
                     });
+            hadFile.add(program.machine);
         }
 
         private boolean excusesRefusal(Program program, PeersFileText file, String why) {
@@ -306,22 +310,11 @@ public record FormingInvariants(Simulation world) {
                             changedAt >= since || foreign.stream().anyMatch(peer -> peer.startedAt >= since))
                     || world.excusedBy.faultSince(since)
                     || world.excusedBy.pause(program, since)
-                    || world.excusedBy.unknownDataDirectory()
-                    || world.excuses(Excuse.OUTDATED_PEER, peers.stream().anyMatch(this::isOutdated))
+                    || world.excusedBy.unseenDiskFault(program.machine)
+                    || (hadFile.contains(program.machine) && world.excusedBy.unknownDataDirectory())
                     || (!foreign.isEmpty() && world.excusedBy.lostProbe(program, since))
                     // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
                     || world.excuses(Excuse.WRONG_AWS_ANSWER, world.calls.awsMixes && !why.equals(Launcher.DUPLICATE));
-        }
-
-        private boolean isOutdated(SimulatedEtcd peer) {
-            return world.etcd.anyProcess(it -> it.leads()
-                    && world.etcd.healthy(it)
-                    && it.disk.cluster.equals(peer.disk.cluster)
-                    && !ids(it).equals(ids(peer)));
-        }
-
-        private static Set<MemberId> ids(SimulatedEtcd process) {
-            return process.disk.members().stream().map(Member::id).collect(Collectors.toSet());
         }
     }
 

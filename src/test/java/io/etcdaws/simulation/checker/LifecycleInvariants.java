@@ -63,14 +63,13 @@ public record LifecycleInvariants(Simulation world) {
                     && !world.excuses(
                             Excuse.YOUNG_CLUSTER,
                             world.plan.steps().stream().anyMatch(step -> step.at() <= firstAt + SETTLING))
-                    && !world.excuses(Excuse.JOIN_AS_VOTER, world.plan.has(Option.JOIN_AS_VOTER))
                     && !world.excusedBy.unexaminedData()) {
                 throw violated("the cluster is lost, although every change was announced");
             }
         }
     }
 
-    /** When the last voter is released in a shutdown, a snapshot has every write that was acknowledged before the shutdown began. */
+    /** When the last voter is released in a shutdown, a snapshot has every write that was acknowledged, also during the shutdown. */
     final class ShutdownSavesAllWrites extends Invariant {
         private final Set<SimulatedInstance> released = new HashSet<>();
         private @Nullable Entry acknowledged;
@@ -78,7 +77,8 @@ public record LifecycleInvariants(Simulation world) {
 
         @Override
         public void acknowledged(Entry entry) {
-            if (world.aws.desired > 0) {
+            // Only --once can keep etcd stopped, and only known files can be saved.
+            if (world.aws.desired > 0 || world.plan.examinesData()) {
                 acknowledged = entry;
                 acknowledgedAt = world.time.now();
             }
@@ -106,8 +106,8 @@ public record LifecycleInvariants(Simulation world) {
         }
 
         private boolean excusesLoss(SimulatedInstance machine, Entry written) {
-            return world.excusedBy.unseenDiskFault()
-                    || world.excusedBy.rolledBackDisk()
+            return world.excusedBy.unseenDiskFault(machine)
+                    || world.excusedBy.diskFaultThatTook(written)
                     || world.excusedBy.movedData(machine)
                     || world.excuses(
                             Excuse.UNKNOWN_DATA_DIRECTORY,
@@ -116,9 +116,7 @@ public record LifecycleInvariants(Simulation world) {
                             Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
                             world.aws.isTagged(tag -> !tag.names(written.state().cluster())
                                     || tag.restore().isPresent()))
-                    || world.excusedBy.wrongAwsAnswer()
-                    || world.excuses(
-                            Excuse.SNAPSHOT_BEHIND, world.plan.steps().size() > 1 && world.store.hasLastSnapshot);
+                    || world.excusedBy.wrongAwsAnswer();
         }
 
         private static boolean isApplied(SimulatedInstance machine, Entry entry) {

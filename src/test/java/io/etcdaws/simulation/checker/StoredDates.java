@@ -2,8 +2,10 @@ package io.etcdaws.simulation.checker;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -30,14 +32,30 @@ public record StoredDates(Map<String, byte[]> files) {
         return files.entrySet().stream().filter(it -> it.getKey().contains("/" + cluster + "/"));
     }
 
-    Stream<Saved> snapshots(ClusterId cluster) {
-        return of(cluster).filter(it -> it.getKey().endsWith(".json")).map(it -> {
-            JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
-                    .getAsJsonObject();
-            return new Saved(
-                    description.get("revision").getAsLong(),
-                    Instant.parse(description.get("takenAt").getAsString()));
-        });
+    Stream<Saved> trustedSnapshots(ClusterId cluster) {
+        return of(cluster)
+                .filter(it -> it.getKey().endsWith(".json") && !isSuspect(idOf(it.getKey())))
+                .map(it -> {
+                    JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
+                            .getAsJsonObject();
+                    return new Saved(
+                            description.get("revision").getAsLong(),
+                            Instant.parse(description.get("takenAt").getAsString()));
+                });
+    }
+
+    /** The id of the snapshot that a file describes. */
+    static String idOf(String description) {
+        return description.substring(description.indexOf('/') + 1).replace(".json", "");
+    }
+
+    boolean isSavedBy(String description, MemberId member) {
+        byte[] text = files.get(description);
+        return text != null
+                && new JsonPrimitive(member.toString())
+                        .equals(JsonParser.parseString(new String(text, StandardCharsets.UTF_8))
+                                .getAsJsonObject()
+                                .get("savedBy"));
     }
 
     boolean isSuspect(String snapshot) {

@@ -18,6 +18,7 @@ import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
@@ -100,6 +101,9 @@ public final class Program {
 
     /** When the last round ended. */
     public long roundEnded = VirtualTime.NEVER;
+
+    /** When a round last saw the member on this node serve. */
+    public long sawMemberAt = VirtualTime.NEVER;
 
     public boolean inRound = true;
 
@@ -388,6 +392,11 @@ public final class Program {
                 last = round;
                 inRound = false;
                 roundEnded = world.time.now();
+                if (round.observation()
+                        .filter(seen -> seen.ownEtcd() instanceof PeerState.Serving)
+                        .isPresent()) {
+                    sawMemberAt = roundEnded;
+                }
                 jobPorts.jobs.ended(round);
                 world.round(Program.this, round);
                 settledBefore = round.settled();
