@@ -67,7 +67,7 @@ record StoppedDatabase(EtcdData data) {
                             file.members(),
                             file.clusterVersion(),
                             file.revision(),
-                            new WithChecksum(stamp, file.bytes()))
+                            new WithChecksum(stamp, file.size()))
                     .timed(Optional.empty(), Instant.now());
         }
     }

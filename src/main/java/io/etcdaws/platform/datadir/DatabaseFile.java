@@ -134,11 +134,6 @@ public final class DatabaseFile implements Closeable {
         return version.toString();
     }
 
-    /** The size of the pages that are in use. etcd reserves more. */
-    public long bytes() {
-        return meta.pages() * meta.pageBytes();
-    }
-
     /** The members of its cluster. */
     public List<Member> members() throws IOException {
         List<Member> members = new ArrayList<>();
@@ -189,11 +184,6 @@ public final class DatabaseFile implements Closeable {
     private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
         ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
         visitBuckets(backwards, name -> Optional.of(visitor).filter(any -> name.equals(wanted)));
-    }
-
-    /** The bytes of all pages, including the free ones. */
-    public long size() {
-        return meta.pages() * meta.pageBytes();
     }
 
     /** Reads all pages that are in use, and returns their bytes. It visits one whole bucket on the way, which saves a second pass. */

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -79,6 +80,12 @@ class UsageIT extends RecordingTest {
         etcdctl(node, "compact --physical 61");
         etcdctl(node, "del --prefix /a/1/");
         IntStream.range(0, 9).forEach(value -> etcd.write("/b/hot", "secret" + value));
+
+        // etcd counts the compacted pages as free only after it has committed later writes.
+        Awaitility.await().until(() -> {
+            etcd.write("/c", "x");
+            return number(etcd.call("maintenance/status", "{}"), "dbSizeInUse") < 1_000_000;
+        });
 
         JsonObject counted = usage(node, " --prefix /a/ --prefix /*/hot");
 

@@ -43,7 +43,13 @@ record AwsServer(Cloud cloud, EmulatedAws aws) {
                                 .join();
             case "launch" -> serve(cloud.add());
             case "outsider" ->
-                serve(new CloudInstance(250, words[1], "us-east-1a", "InService", "running", Instant.now()));
+                serve(new CloudInstance(
+                        Integer.parseInt(words[1].replaceFirst(".*\\.", "")),
+                        words[1],
+                        "us-east-1a",
+                        "InService",
+                        "running",
+                        Instant.now()));
             case "lifecycle" -> cloud.find(words[1]).orElseThrow().lifecycle();
             case "tag" -> cloud.tags().getOrDefault(words[1], "");
             default -> change(words);
