@@ -248,7 +248,7 @@ class CompareIT extends WholeProgramTest {
         live.awaitWitnesses(sick);
         WrongValue.plant(sick);
         Awaitility.await("the proof").until(() -> hasLogged(sick, "\"kind\":\"distrust\""));
-        Awaitility.await("the marks").until(() -> hasLogged(sick, "suspect"));
+        Awaitility.await("the marks").until(() -> hasLogged(sick, "as suspect") || hasLogged(sick, ", suspect: "));
 
         LabNode sound =
                 live.running().stream().filter(node -> node != sick).findFirst().orElseThrow();
