@@ -1,7 +1,6 @@
 package io.etcdaws.it.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
@@ -37,7 +36,6 @@ class RolledBackVolumeIT extends WholeProgramTest {
         behind.machine().boot();
         bootWithSnapshot(rolledBack);
         awaitAdvice(rolledBack);
-        assertFalse(rolledBack.machine().etcd().runs());
         intact.machine().boot();
 
         live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));
@@ -54,7 +52,6 @@ class RolledBackVolumeIT extends WholeProgramTest {
         nodes.forEach(this::bootWithSnapshot);
         List<String> commands =
                 nodes.stream().map(RolledBackVolumeIT::awaitAdvice).toList();
-        nodes.forEach(node -> assertFalse(node.machine().etcd().runs()));
 
         commands.forEach(Processes::run);
 
@@ -90,8 +87,10 @@ class RolledBackVolumeIT extends WholeProgramTest {
         nodes.forEach(node -> node.machine().powerOff());
     }
 
-    /** Returns the command that accepts the rollback. */
+    /** Waits until the start of etcd is held back, and returns the command that accepts the rollback. */
     private static String awaitAdvice(LabNode node) {
+        Pattern held = Pattern.compile("waiting up to .* for the other members to have a quorum");
+        Awaitility.await("--once").until(() -> ProgramLogs.messages(node).anyMatch(held.asPredicate()));
         Pattern advice = Pattern.compile("on purpose, run on each node instead: (rm \\S+entry)");
         return Awaitility.await("the advice")
                 .until(
