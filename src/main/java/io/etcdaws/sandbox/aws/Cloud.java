@@ -133,7 +133,7 @@ public final class Cloud {
 
     /** Terminates an instance and removes it from the group at once. */
     public synchronized void remove(String id) {
-        move(known(id), "", TERMINATED);
+        move(find(id).orElseThrow(), "", TERMINATED);
     }
 
     /** Takes an instance out of the group, and leaves it running. */

@@ -63,8 +63,9 @@ class MissingFileIT extends RestoringTest {
         LiveGroup live = withASnapshot(groupOf(1), node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "1s"));
         LabNode lost = live.running().get(0);
         record(lost);
-        Path fifth = record(lost);
-        Path sixth = record(lost);
+        Path middle = record(lost);
+        Path newest = record(lost);
+        long last = KeyClient.revisionIn(new KeyClient(lost).all());
         live.terminate(lost);
         LabNode node = live.group()
                 .launch()
@@ -73,10 +74,10 @@ class MissingFileIT extends RestoringTest {
         Path description = Collections.max(files(".json"));
         Path data = Collections.max(files(".db.gz"));
 
-        assertBestWithout(description, 6, node);
-        assertBestWithout(data, 6, node);
-        assertBestWithout(fifth, 4, node);
-        assertBestWithout(sixth, 5, node);
+        assertBestWithout(description, last, node);
+        assertBestWithout(data, last, node);
+        assertBestWithout(middle, last - 2, node);
+        assertBestWithout(newest, last - 1, node);
 
         for (Path earlier :
                 Stream.concat(files(".json").stream(), files(".db.gz").stream()).toList()) {
@@ -84,7 +85,7 @@ class MissingFileIT extends RestoringTest {
                 Files.delete(earlier);
             }
         }
-        assertBestWithout(description, 6, node);
+        assertBestWithout(description, last, node);
 
         Files.delete(data);
         Processes.Result listed = node.run("snapshot", "list");

@@ -27,7 +27,8 @@ class StopFirstIT extends RestoringTest {
         LabNode founder = live.running().get(0);
         live.group().cloud().setDesired(2);
         LabNode late = live.join();
-        live.awaitConverged();
+        LabGroup.awaitMembers(live.running());
+        LabGroup.awaitHealthy(live.running());
         late.etcdctl("defrag").succeeded(); // Commits the database, so that the kill loses nothing.
         late.machine().powerOff();
         live.terminate(founder);
