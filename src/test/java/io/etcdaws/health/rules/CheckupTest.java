@@ -233,7 +233,7 @@ class CheckupTest {
         assertFails(
                 scene().peer("b", "serving version 3.6.7 no-space"),
                 "cluster: correct the other problems",
-                "database: etcd-aws usage shows");
+                "database: etcd-aws usage shows what");
         String corrupt = "serving version 3.6.7 no-quorum corrupt";
         assertFails(
                 scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt),

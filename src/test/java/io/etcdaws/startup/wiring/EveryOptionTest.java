@@ -98,7 +98,7 @@ final class EveryOptionTest {
             restore latest                                         | did you mean snapshot restore?
             version                                                | did you mean --version?
             help plna                                              | did you mean plan?
-            snapshot restore c1/2026-12-17T120000Z --at 5m --yes   | run: etcd-aws snapshot restore latest --at 5m (
+            snapshot restore c1/2026-12-17T120000Z --at 2026-12-17T12:30:00+01:00 --yes | run: etcd-aws snapshot restore latest --at 2026-12-17T11:30:00Z (
             snapshot export c1/2026-12-17T120000Z a.db --revision 7 | run: etcd-aws snapshot export latest a.db --revision 7
             snapshot prune                                         | nothing is pruned while changes.retention is ambiguous
             snapshot prune --timeout 5M                            | --timeout 5M is read as minutes
