@@ -1,4 +1,4 @@
-"""Recovers from lost quorum and lost data with the commands of docs/runbooks.md, on machines in one-shot mode."""
+"""Recovers from lost quorum and lost data with the commands of docs/runbooks.md."""
 
 import unittest
 
@@ -71,3 +71,18 @@ class RestoreTest(unittest.TestCase):
             cluster.run_block(first, block("Everything lost", "--force-new-cluster"), CLUSTER_ID=old)
             self.assert_recovered(cluster, "")
             self.assertIn(f"replaces {old}", cluster.tag())
+
+    def test_aVolumeThatWasRolledBackOnPurposeServesAfterOneStep(self) -> None:
+        with SecureCluster("member", size=1) as cluster:
+            (node,) = cluster.nodes
+            cluster.etcdctl(node, "put", "greeting", "hello")
+            node.run("sh", "-ec", "systemctl stop etcd; cp -a /var/lib/etcd/member /root/volume; systemctl start etcd")
+            cluster.await_healthy()
+            cluster.etcdctl(node, "put", "greeting", "later")
+            entry, note = int(cluster.status(node)["raftIndex"]), node.root / "var/lib/etcd-aws/etcd-peers.entry"
+            wait_until(lambda: note.exists() and int(note.read_text().split()[2]) >= entry, "the write is noted")
+            node.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member; mv /root/volume /var/lib/etcd/member; systemctl --no-block start etcd")
+            await_message(node, "rolled back")
+            self.assertFalse(cluster.is_healthy(node))
+            cluster.run_block(node, block("A volume was rolled back", "etcd-peers.entry"))
+            self.assert_recovered(cluster, "hello")

@@ -111,7 +111,9 @@ final class RebuildSimulationTest {
         Plan plan = new Plan(seed, nodes, EtcdModel.Version.V3_5, Set.of(Plan.Option.HOOKS), List.of(steps), 400_000);
         List<String> lines = new ArrayList<>();
         assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add));
+        // If the quorum is lost, the operator restores, and that sets the data of all nodes aside.
         return lines.stream()
+                .takeWhile(line -> !line.contains("restores a snapshot on"))
                 .filter(line -> line.endsWith("  sets the old data aside"))
                 .count();
     }
