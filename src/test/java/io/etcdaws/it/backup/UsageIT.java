@@ -83,7 +83,7 @@ class UsageIT extends RecordingTest {
 
         // etcd counts the compacted pages as free only after it has committed later writes.
         Awaitility.await().until(() -> {
-            etcd.write("/c", "x");
+            etcd.write("/a/0/0", "x");
             return number(etcd.call("maintenance/status", "{}"), "dbSizeInUse") < 1_000_000;
         });
 
