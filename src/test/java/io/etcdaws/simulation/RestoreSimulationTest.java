@@ -101,6 +101,8 @@ final class RestoreSimulationTest {
     @ParameterizedTest
     @CsvSource({
         "74000309, the surviving member has a DNS name and waits for a quorum",
+        "75000138, the store loses an upload and another node saves a snapshot of the same name",
+        "75000580, the store loses the data of a snapshot and the node that saves it again is killed",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

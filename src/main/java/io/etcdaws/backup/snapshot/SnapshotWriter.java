@@ -3,6 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -70,6 +71,9 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
         try (Spool spool = Spool.start(member, limits, to -> compress(data, to));
                 SnapshotStore.Upload upload = store.create(prefix + id + Snapshots.DATA)) {
             spool.transferTo(upload);
+            if (hasOnlyDescription(id)) {
+                return Optional.empty();
+            }
             if (!upload.commit()) {
                 return snapshots
                         .trusted(id)
@@ -95,11 +99,33 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 member.quota());
         // If this fails, the data stays: the description may have arrived although its answer did not.
         if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {
-            // That description is left from other data.
-            store.delete(prefix + id + Snapshots.DATA);
+            deleteDataUnlessDescribed(id);
             return Optional.empty();
         }
         return Optional.of(new Result(saved, true, true));
+    }
+
+    /** Other data beside a description would look like a whole snapshot, and pruning would rely on it. */
+    private boolean hasOnlyDescription(SnapshotId id) {
+        try {
+            List<String> files = store.list(prefix + id + ".");
+            return files.contains(prefix + id + Snapshots.DESCRIPTION) && !files.contains(prefix + id + Snapshots.DATA);
+        } catch (IOException e) {
+            return false; // A store that cannot list still gets the snapshot. An old description shows when the new one
+            // is written.
+        }
+    }
+
+    /** The data need not be this node's: if the store has lost that, another node may have saved a whole snapshot of the same name. */
+    private void deleteDataUnlessDescribed(SnapshotId id) throws IOException {
+        Optional<Snapshot> described = snapshots.readable(id);
+        if (described.isPresent()) {
+            try (InputStream data = snapshots.open(described.get())) {
+                data.transferTo(OutputStream.nullOutputStream());
+            } catch (DamagedSnapshot e) {
+                store.delete(prefix + id + Snapshots.DATA);
+            }
+        }
     }
 
     private static void compress(InputStream data, OutputStream to) throws IOException {
