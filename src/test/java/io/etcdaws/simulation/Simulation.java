@@ -3,13 +3,11 @@ package io.etcdaws.simulation;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.BootstrapIds;
-import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -98,6 +96,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public final MomentsAreExact moments;
     public final Launcher launcher;
     public final Coverage coverage;
+    public final Convergence convergence = new Convergence(this);
     public final Recovery recovery = new Recovery(this);
     public final CommonExcuses excusedBy = new CommonExcuses(this);
     public final BadData badData = new BadData(this);
@@ -252,7 +251,9 @@ public final class Simulation implements EtcdModel.Watcher {
         boolean settled = !plan.has(Option.ONE_SHOT)
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
                 : time.now() > plan.quietAt() + 40_000
-                        && (mismatch().isEmpty() || recovery.needsPeriodicMode() || recovery.needsOperator());
+                        && (convergence.mismatch().isEmpty()
+                                || recovery.needsPeriodicMode()
+                                || recovery.needsOperator());
         // The need may have ended since the last round, for example with an election.
         needsOperator = needsOperator && recovery.needsOperator();
         return quiet
@@ -600,7 +601,7 @@ public final class Simulation implements EtcdModel.Watcher {
     // Convergence.
 
     private void lookForConvergence() {
-        if (!notConverged().isEmpty()) {
+        if (!convergence.notConverged().isEmpty()) {
             changed();
         } else if (convergedAt < 0) {
             convergedAt = time.now();
@@ -618,60 +619,6 @@ public final class Simulation implements EtcdModel.Watcher {
         return etcd.processes().stream()
                 .filter(process -> process.leads() && etcd.healthy(process))
                 .findFirst();
-    }
-
-    /** The reason why the group has not converged; empty if it has. */
-    public String notConverged() {
-        String mismatch = mismatch();
-        if (!mismatch.isEmpty()) {
-            return mismatch;
-        }
-        for (Instance instance : aws.group().expected()) {
-            SimulatedInstance machine = aws.machine(instance.id()).orElseThrow();
-            if (machine.periodic().isEmpty()
-                    || machine.periodic().stream()
-                            .anyMatch(program -> !(program.decision().orElse(null) instanceof Converged))) {
-                return "the program on " + machine + " has not decided that all has converged";
-            }
-        }
-        return "";
-    }
-
-    /** How the cluster differs from the group; empty if they match. */
-    public String mismatch() {
-        Optional<SimulatedEtcd> leader = leader();
-        if (leader.isEmpty()) {
-            return "no cluster serves with quorum";
-        }
-        List<Member> members = leader.get().disk.members();
-        List<Instance> expected = aws.group().expected();
-        boolean atRest = expected.size() == aws.desired
-                && aws.machines().stream().noneMatch(machine -> machine.runs() && machine.isWarm())
-                && expected.size() == aws.group().instances().size()
-                && aws.inGroup()
-                        .noneMatch(machine -> machine.runs() && machine.notice().isPresent());
-        if (!atRest) {
-            return "the group is still changing";
-        }
-        for (Member member : members) {
-            if (member.learner() || etcd.processesOf(member.id()).noneMatch(etcd::healthy)) {
-                return member + " does not serve as a voter";
-            }
-        }
-        for (Instance instance : expected) {
-            SimulatedInstance machine = aws.machine(instance.id()).orElseThrow();
-            SimulatedEtcd process = machine.etcd;
-            if (process == null || !leader.get().disk.lists(process.self())) {
-                return machine + " has no member";
-            }
-            if (process.disk.wrongValues != leader.get().disk.wrongValues) {
-                return machine + " has other data than the leader";
-            }
-            if (!plan.has(Option.DNS_NAMES) && members.stream().noneMatch(member -> member.isAt(machine.address))) {
-                return "the member list does not know the address of " + machine;
-            }
-        }
-        return "";
     }
 
     public void note(String who, String what) {

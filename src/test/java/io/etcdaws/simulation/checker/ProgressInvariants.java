@@ -69,7 +69,7 @@ public record ProgressInvariants(Simulation world) {
         @Override
         public void over() {
             boolean oneShot = world.plan.has(Option.ONE_SHOT);
-            boolean converged = oneShot ? world.mismatch().isEmpty() : world.convergedFor() >= 0;
+            boolean converged = oneShot ? world.convergence.mismatch().isEmpty() : world.convergedFor() >= 0;
             if (!converged
                     && world.recovery
                             .whyOperatorIsNeeded()
@@ -80,7 +80,8 @@ public record ProgressInvariants(Simulation world) {
                         .flatMap(machine -> machine.programs.stream())
                         .map(it -> "\n  " + it + ": " + (it.last == null ? "nothing yet" : Transcript.round(it.last)))
                         .collect(Collectors.joining());
-                throw violated("after " + Simulation.PATIENCE / 1000 + " s: " + world.notConverged() + rounds);
+                throw violated(
+                        "after " + Simulation.PATIENCE / 1000 + " s: " + world.convergence.notConverged() + rounds);
             }
         }
     }
