@@ -202,7 +202,10 @@ public final class Sandbox {
         Path jar = Path.of(URI.create(location.toString()));
         require(Files.isRegularFile(jar), "the sandbox requires the packaged jar: java -jar etcd-aws.jar sandbox");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return Stream.of(List.of(java), SMALL, archive(), List.of("-jar", jar.toString()))
+        // Scala's library uses sun.misc.Unsafe, which causes a warning in newer Java versions.
+        List<String> quiet =
+                Runtime.version().feature() >= 23 ? List.of("--sun-misc-unsafe-memory-access=allow") : List.of();
+        return Stream.of(List.of(java), SMALL, quiet, archive(), List.of("-jar", jar.toString()))
                 .flatMap(List::stream)
                 .toList();
     }

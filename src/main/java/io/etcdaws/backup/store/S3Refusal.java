@@ -130,7 +130,7 @@ record S3Refusal(int status, String code, String message, Optional<String> regio
         if (code.equals("KMS.AccessDeniedException") || (status == 403 && message.contains("kms:"))) {
             return Optional.of(
                     "The bucket uses a KMS key. Allow kms:GenerateDataKey and kms:Decrypt in the role of the instance and in"
-                            + " the key's policy; scripts/iam-policy --kms-key ARN prints the permissions");
+                            + " the key's policy; etcd-aws iam-policy --kms-key ARN prints the permissions");
         }
         return Optional.ofNullable(
                 switch (code) {

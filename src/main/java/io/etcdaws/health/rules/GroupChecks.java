@@ -42,11 +42,18 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, Checklist li
             list.fail(
                     "tag",
                     "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
-                    facts.periodic().runs()
-                            ? "wait a round. Periodic mode writes the tag once the cluster has quorum, and reports if AWS refuses that"
-                            : "run etcd-aws in periodic mode, which writes the tag");
+                    toGetTag());
         }
         list.end("tag", "the group's tag names its cluster");
+    }
+
+    private String toGetTag() {
+        if (!isMember) {
+            return "periodic mode on a member writes the tag. To see why it has not, run there: etcd-aws doctor";
+        }
+        return facts.periodic().runs()
+                ? "wait a round. Periodic mode writes the tag once the cluster has quorum, and reports if AWS refuses that"
+                : "run etcd-aws in periodic mode, which writes the tag";
     }
 
     private void missingHook(Transition transition, String hook) {

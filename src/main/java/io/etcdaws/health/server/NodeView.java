@@ -95,7 +95,8 @@ final class NodeView {
         return certain
                 ? new Problem(
                         "etcd on " + instance.id() + " does not answer this node",
-                        "if another node's page says the same for some minutes, replace the instance: aws autoscaling"
+                        NodeFault.fixFor(instance, seen)
+                                + ". If that does not help, and another node's page says the same, replace the instance: aws autoscaling"
                                 + " terminate-instance-in-auto-scaling-group --instance-id " + instance.id()
                                 + " --no-should-decrement-desired-capacity")
                 : new Problem(

@@ -38,7 +38,7 @@ final class ShortLog {
                 : Decision.Wait.untilSafe(
                         MissingQuorum.isAlone(observation) ? "a restore" : "the other members to have a quorum",
                         fix(observation),
-                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw), Describe.ownData(data)));
+                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw, observation), Describe.ownData(data)));
     }
 
     private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {
@@ -56,7 +56,7 @@ final class ShortLog {
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
                         "systemctl start etcd. If it keeps exiting with \"tocommit is out of range\": etcdctl member remove "
                                 + flaw.of().member())
-                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw), fix(observation));
+                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
     }
 
     private static String fix(Observation observation) {
@@ -72,8 +72,10 @@ final class ShortLog {
                 .orElse(restore);
     }
 
-    private static String describeWait(Flaw flaw) {
-        return "the data on this node " + flaw
-                + ". etcd must not start with this log until the other members have a quorum, because its vote could lose acknowledged writes";
+    private static String describeWait(Flaw flaw, Observation observation) {
+        return "the data on this node " + flaw + ". etcd must not start with this log"
+                + (MissingQuorum.isAlone(observation)
+                        ? ", because it may lack acknowledged writes"
+                        : " until the other members have a quorum, because its vote could lose acknowledged writes");
     }
 }

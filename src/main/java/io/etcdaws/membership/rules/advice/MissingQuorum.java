@@ -87,9 +87,12 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         return members.stream().map(Member::toString).collect(Collectors.joining(", "));
     }
 
-    /** Whether no other instance of the group can run a member. */
+    /** Whether no other instance of the group can run a member, and no member outside the group answers. */
     public static boolean isAlone(Observation seen) {
-        return seen.otherInstances().allMatch(it -> it.state().terminal());
+        return seen.otherInstances().allMatch(it -> it.state().terminal())
+                && seen.peers().entrySet().stream()
+                        .noneMatch(peer -> !peer.getKey().equals(seen.self().address())
+                                && peer.getValue() instanceof PeerState.MemberWithData);
     }
 
     /** What a node with bad data advises before a restore. The text ends where the advice to restore begins. */

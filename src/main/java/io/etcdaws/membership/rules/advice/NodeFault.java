@@ -23,7 +23,9 @@ public enum NodeFault {
     REJECTS(
             "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme and etcd.tls.*"),
     CLIENT_PORT_UNREADABLE(UnreadableMembers.FIX),
-    CUT_OFF("open port 2380 between the nodes, in both directions"),
+    /** From outside, a member that is still reading its log looks the same. */
+    CUT_OFF(
+            "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions"),
     /** Nothing is wrong with this node. */
     TOO_FEW_OTHERS("nothing on that node: too few other members run");
 

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
+import io.etcdaws.membership.peersfile.PeriodicLock;
 import io.etcdaws.node.Programs.Result;
+import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,6 +94,18 @@ class SetupCommandTest {
 
         assertTrue(host.read(dropIn).endsWith("[Service]\nReadWritePaths=\"-/mnt/backups\"\n"), host.read(dropIn));
         assertEquals(1, host.calls("systemctl daemon-reload").size(), host.calls::toString);
+    }
+
+    @Test
+    void aNodeThatLeavesPeriodicModeLosesTheLockFileOfThatMode() throws IOException {
+        String lock = PeriodicLock.beside(Path.of(Layout.PEERS_FILE)).path().toString();
+        setup.succeeds("--role member");
+        host.write(lock, "");
+        host.exits("systemctl -q is-enabled etcd-aws.service", 0);
+
+        setup.succeeds("--again --role once");
+
+        assertFalse(Files.exists(host.machine.path(lock)));
     }
 
     @Test
