@@ -29,6 +29,7 @@ from support import (
 
 HAPROXY = Path(os.environ["DEPLOY_HAPROXY"], "unpacked/usr")
 NAMESPACE = f"ea{os.getpid()}check"
+WEAK = "127.84.0.251"  # etcd accepts the short key of this certificate, and HAProxy does not
 
 
 class CheckTest(DirectoryTest):
@@ -42,16 +43,16 @@ class CheckTest(DirectoryTest):
         self.stack.callback(self.aws.stop)
         self.names = {each["address"]: each["id"] for each in self.aws.instances}
         self.first, self.second, self.third = self.names
-        self.authority = write(self.directory / "ca.pem", "".join(self.certify(address) for address in self.names))
+        self.authority = write(self.directory / "ca.pem", "".join(map(self.certify, self.names)) + self.certify(WEAK, "rsa:1024"))
         self.client = self.directory / f"{self.first}.pem"
         self.own = write(self.directory / "own.pem", self.client.read_text())
         self.etcds: dict[str, subprocess.Popen[bytes]] = {}
         self.scheme = "https"
 
-    def certify(self, address: str) -> str:
+    def certify(self, address: str, key: str = "ec -pkeyopt ec_paramgen_curve:P-256") -> str:
         """Writes a self-signed certificate with its key, and returns the certificate."""
         file = self.directory / f"{address}.pem"
-        request = f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /O={address} -addext subjectAltName=IP:{address},IP:127.0.0.1"
+        request = f"req -x509 -newkey {key} -nodes -subj /O={address} -addext subjectAltName=IP:{address},IP:127.0.0.1"
         run("openssl", *request.split(), "-keyout", file, "-out", file)
         return run("openssl", "x509", "-in", file)
 
@@ -87,9 +88,12 @@ class CheckTest(DirectoryTest):
         self.output = self.stack.enter_context(self.log.open("a"))
         self.periodic = self.stack.enter_context(running(LAUNCHER, output=self.output, **self.settings))
         wait_until((self.directory / "haproxy.cfg").exists, self.log.read_text)
-        command = ("env", f"--chdir={self.directory}", str(HAPROXY / "sbin/haproxy"), "-db", "-f", "haproxy.cfg")
-        self.haproxy = self.stack.enter_context(running(*command, output=self.output, LD_LIBRARY_PATH=str(next(HAPROXY.glob("lib/*-linux-*")))))
+        self.haproxy = self.start_haproxy()
         self.await_reasons({})
+
+    def start_haproxy(self) -> subprocess.Popen[bytes]:
+        command = ("env", f"--chdir={self.directory}", str(HAPROXY / "sbin/haproxy"), "-db", "-f", "haproxy.cfg")
+        return self.stack.enter_context(running(*command, output=self.output, LD_LIBRARY_PATH=str(next(HAPROXY.glob("lib/*-linux-*")))))
 
     def reasons(self) -> dict[str, str] | None:
         """What status has against the members, by address."""
@@ -158,6 +162,24 @@ class CheckTest(DirectoryTest):
         wait_until(lambda: "checks the members with the new certificate" in self.log.read_text(), self.log.read_text)
         time.sleep(LONGER_THAN_A_VERDICT_SECONDS)
         self.await_reasons({})
+        self.assertEqual(set(self.names), connected(held))
+
+    def test_itStartsAgainAfterItHasRefusedACertificate(self) -> None:
+        self.start("ETCD_36")
+        (self.directory / f"{WEAK}.pem").rename(self.own)
+        wait_until(lambda: "has refused the new certificate" in self.log.read_text(), self.log.read_text)
+        self.haproxy.kill()
+        self.haproxy.wait()
+        self.start_haproxy()
+        self.await_clients_at(*self.names)
+
+    def test_aSecondHaproxyAndDeletedFilesCutNoConnection(self) -> None:
+        self.start("ETCD_36")
+        held = self.await_clients_at(*self.names)
+        self.assertEqual(1, self.start_haproxy().wait(60))
+        for file in self.directory.glob("*.sock"):
+            file.unlink()
+        time.sleep(LONGER_THAN_A_VERDICT_SECONDS)
         self.assertEqual(set(self.names), connected(held))
 
     def test_aLeavingMemberGetsClientsIfTheProxyReachesNoOther(self) -> None:

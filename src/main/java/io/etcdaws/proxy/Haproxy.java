@@ -52,7 +52,16 @@ public record Haproxy(Path directory) {
         return field("show info", "description").equals(config.description());
     }
 
-    boolean uses(CheckCertificate certificate) throws IOException {
+    /** False if it does not answer, or has no certificate. */
+    boolean usesOtherThan(CheckCertificate certificate) {
+        try {
+            return !uses(certificate);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private boolean uses(CheckCertificate certificate) throws IOException {
         return field("show ssl cert " + HaproxyConfig.CERTIFICATE, "SHA1 FingerPrint")
                 .equalsIgnoreCase(certificate.fingerprint());
     }

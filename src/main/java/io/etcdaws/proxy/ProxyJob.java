@@ -54,6 +54,32 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
 
     private void update(Path directory, List<Destination> members)
             throws IOException, CredentialsException, GeneralSecurityException {
+        Haproxy haproxy = new Haproxy(directory);
+        boolean hasRun = Files.exists(directory.resolve(HaproxyConfig.SOCKET));
+        HaproxyConfig config;
+        try {
+            config = storeFiles(haproxy, members);
+        } catch (IOException | CredentialsException | GeneralSecurityException e) {
+            if (hasRun) {
+                follow(
+                        haproxy,
+                        members); // A full disk or a bad certificate must not leave the clients with old members.
+            }
+            throw e;
+        }
+        if (!hasRun) {
+            return;
+        }
+        if (haproxy.uses(config)) {
+            follow(haproxy, members);
+        } else {
+            log.warn("restarting HAProxy, because the settings for etcd have changed to {}", config.description());
+            haproxy.end();
+        }
+    }
+
+    private HaproxyConfig storeFiles(Haproxy haproxy, List<Destination> members)
+            throws IOException, CredentialsException, GeneralSecurityException {
         EtcdSettings etcd = parts.settings().etcd();
         Optional<CheckCertificate> certificate = CheckCertificate.read(etcd);
         HaproxyConfig config = new HaproxyConfig(
@@ -61,39 +87,24 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
                 etcd.clientHttpPort().orElse(etcd.clientPort()),
                 etcd.clientScheme().equals("https"),
                 certificate.isPresent());
-        boolean hasRun = Files.exists(directory.resolve(HaproxyConfig.SOCKET));
+        Files.createDirectories(haproxy.directory());
         try {
-            Files.createDirectories(directory);
             if (certificate.isPresent()) {
-                store(
-                        directory.resolve(HaproxyConfig.CERTIFICATE),
-                        certificate.get().pem());
+                renew(haproxy, certificate.get());
             }
-            store(directory.resolve(HaproxyConfig.FILE), config.text(members));
-        } catch (IOException e) {
-            if (hasRun) {
-                follow(new Haproxy(directory), members); // A full disk must not leave the clients with old members.
-            }
-            throw e;
+        } finally {
+            store(haproxy.directory().resolve(HaproxyConfig.FILE), config.text(members));
         }
-        if (hasRun) {
-            updateRunning(new Haproxy(directory), config, certificate, members);
-        }
+        return config;
     }
 
-    private static void updateRunning(
-            Haproxy haproxy, HaproxyConfig config, Optional<CheckCertificate> certificate, List<Destination> members)
-            throws IOException {
-        if (!haproxy.uses(config)) {
-            log.warn("restarting HAProxy, because the settings for etcd have changed to {}", config.description());
-            haproxy.end();
-            return;
-        }
-        follow(haproxy, members);
-        if (certificate.isPresent() && !haproxy.uses(certificate.get())) {
-            haproxy.use(certificate.get());
+    /** A running HAProxy must accept the certificate first. It would not start again with one that it refuses. */
+    private static void renew(Haproxy haproxy, CheckCertificate certificate) throws IOException {
+        if (haproxy.usesOtherThan(certificate)) {
+            haproxy.use(certificate);
             log.info("HAProxy checks the members with the new certificate");
         }
+        store(haproxy.directory().resolve(HaproxyConfig.CERTIFICATE), certificate.pem());
     }
 
     private static void follow(Haproxy haproxy, List<Destination> members) throws IOException {

@@ -260,7 +260,8 @@ public final class Decider {
         if (found.withQuorum().isEmpty()) {
             return Wait.forOthers(
                     "a cluster with quorum in group " + group,
-                    Rule.FOLLOW_MEMBERS.because("no cluster serves there yet"));
+                    Rule.FOLLOW_MEMBERS.because(
+                            "this machine sees no cluster that serves there", Describe.peers(observation)));
         }
         ClusterView view = found.withQuorum().get();
         List<String> members = view.members().stream().map(Member::details).toList();

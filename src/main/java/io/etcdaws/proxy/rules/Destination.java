@@ -22,13 +22,11 @@ import java.util.stream.Stream;
  */
 public record Destination(String name, Address address, Optional<String> reserve) {
 
-    /** Empty unless the group has a single cluster with quorum. The proxy then keeps its last list. */
+    /** Empty unless the group's cluster has quorum. The proxy then keeps its last list. */
     public static List<Destination> in(Observation seen) {
-        if (seen.clusters().isSeveral()) {
-            return List.of();
-        }
+        Observation ofGroup = seen.clusters().isSeveral() ? withOnlyTaggedCluster(seen) : seen;
         Map<Address, Destination> found = new TreeMap<>();
-        SeenCluster.withQuorum(seen).ifPresent(view -> {
+        SeenCluster.withQuorum(ofGroup).ifPresent(view -> {
             for (Member member : view.members()) {
                 addressOf(member, view, seen)
                         .ifPresent(address -> found.putIfAbsent(
@@ -36,6 +34,16 @@ public record Destination(String name, Address address, Optional<String> reserve
             }
         });
         return List.copyOf(found.values());
+    }
+
+    /** Without a tag, no cluster is left. */
+    private static Observation withOnlyTaggedCluster(Observation seen) {
+        Map<Address, PeerState> peers = new TreeMap<>(seen.peers());
+        peers.values()
+                .removeIf(peer -> peer.reportedCluster()
+                        .filter(id -> seen.tag().filter(tag -> tag.names(id)).isEmpty())
+                        .isPresent());
+        return seen.with(peers);
     }
 
     /** Another etcd may have got the address of a dead member, and would pass the check. */

@@ -80,7 +80,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 # A failed check counts only while another member passes.
                 frontend verdicts
                   mode http
-                  bind unix@verdicts.sock mode 600
+                  # An abstract socket has no file that somebody could delete, or that a second HAProxy could replace.
+                  bind abns@etcd-aws-verdicts
                   http-request return status 200 if { nbsrv(checks) eq 0 }
                 """ + forEachSlot("http-request return status 200 if { path /SLOT } { srv_is_up(checks/SLOT) }");
     }
@@ -96,8 +97,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   option redispatch 1
                   option httpchk
                   timeout check 1m
-                  # HAProxy requires a port, even for a socket file.
-                  http-check connect addr unix@verdicts.sock port 1
+                  # HAProxy requires a port, even for a local socket.
+                  http-check connect addr abns@etcd-aws-verdicts port 1
                   http-check send meth GET uri-lf /%[srv_name]
                   # A verdict must hold for 2 s, because checks can be 1.5 s apart when all members fail or recover together.
                   default-server check inter 250ms fall 8 rise 1 on-marked-down shutdown-sessions

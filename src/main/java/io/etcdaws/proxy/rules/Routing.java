@@ -30,7 +30,7 @@ public record Routing(String address, List<Route> members, List<Fault> faults) {
         return new Routing(
                 HaproxyConfig.ADDRESS,
                 List.of(),
-                List.of(new Fault(why, "as root, run systemctl status etcd-aws-proxy")));
+                List.of(new Fault(why, "as root, run systemctl status etcd-aws-proxy. If it runs, restart it")));
     }
 
     /** The members are empty if they are unknown. */

@@ -8,11 +8,15 @@ import org.junit.jupiter.api.Test;
 
 class DestinationTest {
     private static List<String> of(String... nodes) {
-        return Destination.in(Scene.of("i-000000f1 10.0.5.1")
-                        .nodes(nodes)
-                        .set("role", "proxy")
-                        .observation())
-                .stream()
+        return of(scene(nodes));
+    }
+
+    private static Scene scene(String... nodes) {
+        return Scene.of("i-000000f1 10.0.5.1").nodes(nodes).set("role", "proxy");
+    }
+
+    private static List<String> of(Scene scene) {
+        return Destination.in(scene.observation()).stream()
                 .map(it -> it.address() + it.reserve().map(why -> " " + why).orElse(""))
                 .toList();
     }
@@ -40,6 +44,13 @@ class DestinationTest {
     void thereIsNoNewListWithoutASingleClusterWithQuorum() {
         assertEquals(List.of(), of("a voter no-quorum", "b voter silent", "c voter silent"));
         assertEquals(List.of(), of("a leader", "b voter", "c voter cluster c2"));
+    }
+
+    @Test
+    void ofTwoClustersInTheGroupOnlyTheTaggedOneGetsClients() {
+        assertEquals(
+                List.of("10.0.0.1", "10.0.0.2"),
+                of(scene("a leader", "b voter", "c voter cluster c2").tag("c1")));
     }
 
     @Test
