@@ -65,7 +65,7 @@ public final class DiskFaults {
     void rollBack(SimulatedInstance machine, DataDisk earlier) {
         world.note("world", "the disk of " + machine + " is rolled back to " + earlier.last);
         earlier.rolledBackFrom = machine.data != null && machine.hasDataOf(earlier.self)
-                ? Math.max(machine.data.lastIndex(), machine.data.rolledBackFrom)
+                ? Math.max(machine.data.highestIndex(), machine.data.rolledBackFrom)
                 : Integer.MAX_VALUE;
         replace(Kind.ROLL_BACK_DISK, machine, earlier);
     }

@@ -23,6 +23,7 @@ public final class Operator {
     private final Simulation world;
     private long busyUntil;
     private int attempts;
+    private String lastFailure = "";
 
     Operator(Simulation world) {
         this.world = world;
@@ -30,6 +31,10 @@ public final class Operator {
 
     public void staysBusyFor(long millis) {
         busyUntil = Math.max(busyUntil, world.time.now() + millis);
+    }
+
+    public void reads(String failureOfRestore) {
+        lastFailure = failureOfRestore;
     }
 
     boolean isBusy() {
@@ -67,8 +72,9 @@ public final class Operator {
     /** A restore refuses while they could bring the old cluster back. It cannot see whether they still have data. */
     private void terminateOldMembersOutside() {
         world.machines().stream()
-                .filter(it ->
-                        (it.data != null || !it.isWarm()) && !it.state.terminal() && world.excusedBy.beingOutside(it))
+                .filter(it -> (it.data != null || !it.isWarm() || lastFailure.contains(it.id.value()))
+                        && !it.state.terminal()
+                        && world.excusedBy.beingOutside(it))
                 .forEach(world.aws::terminate);
     }
 

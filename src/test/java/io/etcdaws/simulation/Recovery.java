@@ -261,6 +261,13 @@ public final class Recovery {
                                 || it.hasData(data ->
                                         BadData.isBad(data) || data.lacksAcknowledgedEntries() || !isListed(data)))
                 || world.aws.machines().stream().anyMatch(it -> it.runs() && it.isWarm())
+                // Other invariants judge how a second cluster has formed. Only periodic mode reports it.
+                || world.etcd.processes().stream()
+                                .filter(it -> it.machine.inGroup)
+                                .map(it -> it.disk.cluster)
+                                .distinct()
+                                .count()
+                        > 1
                 || members()
                         .anyMatch(member -> member.learner()
                                 || world.aws.inGroup().noneMatch(it -> it.runs() && member.isAt(it.address)));

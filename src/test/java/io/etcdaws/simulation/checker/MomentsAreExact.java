@@ -196,7 +196,7 @@ public final class MomentsAreExact extends Invariant {
                 && Stream.concat(stored.names(answer.cluster), stored.names(missing.cluster()))
                         .findAny()
                         .isEmpty()
-                && stored.trustedSnapshots(answer.cluster)
+                && stored.regularSnapshots(answer.cluster)
                         .noneMatch(
                                 it -> it.revision() > answer.revision && it.at().isBefore(time));
     }

@@ -32,16 +32,22 @@ public record StoredDates(Map<String, byte[]> files) {
         return files.entrySet().stream().filter(it -> it.getKey().contains("/" + cluster + "/"));
     }
 
-    Stream<Saved> trustedSnapshots(ClusterId cluster) {
+    /** The snapshots among which a time chooses, each with the latest time at which its data may have been read. */
+    Stream<Saved> regularSnapshots(ClusterId cluster) {
         return of(cluster)
                 .filter(it -> it.getKey().endsWith(".json") && !isSuspect(idOf(it.getKey())))
-                .map(it -> {
-                    JsonObject description = JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
-                            .getAsJsonObject();
-                    return new Saved(
-                            description.get("revision").getAsLong(),
-                            Instant.parse(description.get("takenAt").getAsString()));
-                });
+                .map(it -> JsonParser.parseString(new String(it.getValue(), StandardCharsets.UTF_8))
+                        .getAsJsonObject())
+                .filter(description -> !description.has("beforeRestore"))
+                .map(description -> new Saved(description.get("revision").getAsLong(), latestTimeIn(description)));
+    }
+
+    private static Instant latestTimeIn(JsonObject description) {
+        return Stream.of("takenAt", "reachedBy", "notPassedAt")
+                .filter(description::has)
+                .map(it -> Instant.parse(description.get(it).getAsString()))
+                .max(Instant::compareTo)
+                .orElseThrow();
     }
 
     /** The id of the snapshot that a file describes. */

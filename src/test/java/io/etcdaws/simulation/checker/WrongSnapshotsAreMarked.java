@@ -44,7 +44,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         byte[] data = world.store.files.get(file.replace(".json", ".db.gz"));
         if (file.endsWith(".json") && data != null && hasWrongValues(data)) {
             wrong.add(file);
-            if (world.steadiness.ofCluster() > SOON && world.steadiness.ofStore() > SOON && hasRightMajority()) {
+            if (world.steadiness.ofCluster() > SOON && world.steadiness.ofStore() > SOON && hasRightMajority(file)) {
                 requireMark(file);
             }
         }
@@ -59,13 +59,14 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     }
 
     /** A simulated restore asks for no hashes, and an etcd that was stopped for a shutdown gives none. */
-    private boolean hasRightMajority() {
+    private boolean hasRightMajority(String file) {
         Predicate<SimulatedEtcd> right = it -> it.disk.wrongValues == 0
                 && world.etcd.healthy(it)
                 && !world.etcd.anyProcess(other -> !world.network.connected(it.address(), other.address()));
         return world.aws.desired > 0
                 && world.aws.inGroup().allMatch(it -> it.restore == null)
                 && world.leader()
+                        .filter(leader -> file.contains("/" + leader.disk.cluster + "/"))
                         .filter(leader -> leader.state()
                                 .hasQuorumOf(voter ->
                                         world.etcd.processesOf(voter.id()).anyMatch(right)))

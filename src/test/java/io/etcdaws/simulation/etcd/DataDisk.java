@@ -94,6 +94,11 @@ public final class DataDisk {
         return rolledBackFrom > lastIndex();
     }
 
+    /** Of the log or the database. */
+    public int highestIndex() {
+        return applied == null ? lastIndex() : Math.max(applied.index(), lastIndex());
+    }
+
     public boolean hasShortLog() {
         return applied != null && applied.index() > lastIndex();
     }

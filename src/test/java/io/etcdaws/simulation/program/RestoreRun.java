@@ -159,6 +159,7 @@ public final class RestoreRun extends SimulatedPorts {
             return "is refused";
         } catch (CommandFailed | IOException e) {
             say(String.valueOf(e.getMessage()));
+            world.operator.reads(String.valueOf(e.getMessage()));
         }
         if (planned || !hasOldFile) {
             return "fails";
