@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -176,7 +177,9 @@ public record HealthCollector(
 
     private OptionalDouble diskFree() {
         try {
-            FileStore disk = Files.getFileStore(settings.dataDirectory().path());
+            Path data = settings.dataDirectory().path().toAbsolutePath();
+            // etcd creates its directory when it first starts.
+            FileStore disk = Files.getFileStore(Files.notExists(data) ? data.resolveSibling("") : data);
             return OptionalDouble.of((double) disk.getUsableSpace() / disk.getTotalSpace());
         } catch (IOException e) {
             // The check of the data reports a directory that is missing or not readable.

@@ -72,7 +72,8 @@ public final class ClusterAccess {
     /** Observes everything anew, and changes nothing. A failure ends the reconciler, so the next call starts another one. */
     public Observation observe() throws CommandFailed {
         if (running == null || running.end().isDone()) {
-            running = start(new OpenConditions(), Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
+            String command = session.invocation().command().usage().name();
+            running = start(OpenConditions.ofCommand(command), Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
         return ask(running);
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,13 @@ public record ClusterView(
 
     public Optional<Member> find(MemberId id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
+    }
+
+    /** This view with a newer list of members. Those that it does not know yet count as not asked. */
+    public ClusterView withMembers(List<Member> newer) {
+        Map<MemberId, PeerState> known = newer.stream()
+                .collect(Collectors.toMap(Member::id, it -> states.getOrDefault(it.id(), PeerState.Silent.NOT_ASKED)));
+        return new ClusterView(id, newer, leader, known, moved);
     }
 
     public List<Member> voters() {

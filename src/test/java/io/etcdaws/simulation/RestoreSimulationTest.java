@@ -103,6 +103,13 @@ final class RestoreSimulationTest {
         "74000309, the surviving member has a DNS name and waits for a quorum",
         "75000138, the store loses an upload and another node saves a snapshot of the same name",
         "75000580, the store loses the data of a snapshot and the node that saves it again is killed",
+        "75004910, a detached node with wrong values saves a snapshot after many voters have left",
+        "75011258, the clock of the store is behind and a snapshot has a write from just after the time",
+        "75018906, the group shuts down while only a second cluster serves",
+        "75025548, a hung majority recovers just before a restore with an accepted loss tags the group",
+        "75035806, the clock of the store jumps before an upload starts again",
+        "75036848, the restored data is damaged before it first serves",
+        "75033710, a node waits for a new root volume during a restore",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

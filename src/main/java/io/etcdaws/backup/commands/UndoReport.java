@@ -120,7 +120,9 @@ record UndoReport(Difference difference, long present) {
         undo.revisionBefore().ifPresent(revision -> {
             json.addProperty("wayBack", Escapes.inAscii(difference.wayBack(revision)));
             if (revision != present) {
-                lines.add("To undo this undo, run: " + difference.wayBack(revision));
+                lines.add(
+                        "Others have written since the plan, so its last command is outdated. To undo this undo, run: "
+                                + difference.wayBack(revision));
             }
         });
         long skipped = undo.changed().count() + undo.tooLarge().count();

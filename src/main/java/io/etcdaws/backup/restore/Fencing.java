@@ -30,6 +30,7 @@ final class Fencing {
     private final RestoredData data;
     private final EtcdTool tool;
     private Optional<RevisionLimit> limit = Optional.empty();
+    private Optional<RevisionLimit> limitWhileLost = Optional.empty();
 
     Fencing(GroupWatch group, RestoredData data, EtcdTool tool) {
         this.group = group;
@@ -39,8 +40,9 @@ final class Fencing {
         this.tool = tool;
     }
 
-    void begin(ClusterId restored, Optional<RevisionLimit> planned, Observation seen) throws CommandFailed {
-        limit = planned;
+    void begin(ClusterId restored, RestorePlan.Begin plan, Observation seen) throws CommandFailed {
+        limit = plan.choice().limit(plan.data());
+        limitWhileLost = plan.choice().limitWhileLost();
         claim(restored, seen);
     }
 
@@ -51,6 +53,9 @@ final class Fencing {
 
     /** Returns when the restored cluster may start. The old data of this node must be set aside. */
     void await(ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (limitWhileLost.isPresent() && data.keptExceeds(limitWhileLost.get(), tool)) {
+            cancel(self.id(), "Its cluster has accepted writes since then", restored, self);
+        }
         if (limit.isPresent() && data.keptExceeds(limit.get(), tool)) {
             cancelOrGiveUp(self.id(), restored, self);
         }
@@ -141,6 +146,11 @@ final class Fencing {
             claim(restored, group.requireMayBegin());
             return;
         }
+        cancel(newer, "To lose that data, add " + DataChoice.ACCEPT_LOSS, restored, self);
+    }
+
+    private void cancel(InstanceId newer, String remark, ClusterId restored, Node self)
+            throws CommandFailed, IOException {
         // A node that confirms at this moment writes the restore into the tag again.
         Supplier<Duration> sinceTag = ports.machine().stopwatch();
         Supplier<Duration> waited = ports.machine().stopwatch();
@@ -157,8 +167,7 @@ final class Fencing {
         data.cleanUp();
         throw new AdvisedRefusal(
                 ExitCode.REFUSED,
-                "this restore was cancelled, because " + newer
-                        + " has newer data than the plan showed. To lose that data, add " + DataChoice.ACCEPT_LOSS,
+                "this restore was cancelled, because " + newer + " has newer data than the plan showed. " + remark,
                 "To restore it, unless its cluster serves again",
                 Advice.latestOn(newer));
     }

@@ -351,7 +351,7 @@ public final class Restore implements Closeable {
         ClusterId restored =
                 data.begin(plan.directory(), request, plan.choice().criteria().goesBack());
         ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
-        fencing.begin(restored, plan.choice().limit(plan.data()), seen);
+        fencing.begin(restored, plan, seen);
         return restored;
     }
 

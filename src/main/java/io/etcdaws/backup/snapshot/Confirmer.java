@@ -14,10 +14,10 @@ import java.time.Duration;
 public interface Confirmer {
     Confirmation confirm(MemberSnapshot snapshot);
 
-    /** Asks the members that serve in this observation. */
+    /** Asks the members that serve in this observation. It may be old, so the snapshot says who is still a member. */
     static Confirmer asking(Comparer comparer, Observation seen) {
         return snapshot -> SeenCluster.in(seen)
-                .map(SeenCluster::view)
+                .map(cluster -> cluster.view().withMembers(snapshot.members()))
                 .filter(view -> view.id().equals(snapshot.cluster()) && ComparisonSchedule.hasPair(view))
                 .map(view -> comparer.untilMajority(seen, view, snapshot.from()))
                 .map(comparison -> Confirmation.of(snapshot.from(), snapshot.revision(), comparison))

@@ -40,9 +40,12 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
         Instant named = at;
         Supplier<Duration> elapsed = Threads.stopwatch();
         for (int uploads = 1; ; uploads++) {
+            // Pruning goes by the store's clock, which may have jumped since the first upload.
+            Instant ofStore = uploads == 1 ? now : snapshots.now();
             try (MemberSnapshot member = origin.open()) {
                 SnapshotId id = new SnapshotId(member.cluster(), named);
-                Optional<Result> result = write(id, member, now, now.plus(elapsed.get()));
+                Instant begun = Collections.max(List.of(ofStore, now.plus(elapsed.get())));
+                Optional<Result> result = write(id, member, now, begun);
                 if (result.isPresent()) {
                     return result.get();
                 }

@@ -35,7 +35,7 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
                                 instance.id() + " has no connection to " + other,
                                 "open port 2380 between the two, in both directions"));
             } else {
-                list.fail("nodes", instance.id() + " " + state.describe(), NodeFault.fixFor(instance, seen));
+                list.fail("nodes", instance.id() + " " + state.describe(), toBringBack(instance, state));
             }
         }
         list.end("nodes", "etcd on each node answers this one, and is connected to the others");
@@ -59,7 +59,18 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         checkVersions();
     }
 
+    /** A restore keeps etcd stopped on all nodes. */
+    private String toBringBack(Instance instance, PeerState state) {
+        return seen.restoringNode()
+                .filter(any -> state instanceof NotServing)
+                .map(MissingQuorum::toFinishRestoreOn)
+                .orElseGet(() -> NodeFault.fixFor(instance, seen));
+    }
+
     private String toStartMembers() {
+        if (seen.restoringNode().isPresent()) {
+            return MissingQuorum.toFinishRestoreOn(seen.restoringNode().get());
+        }
         if (ClusterVerdict.of(seen).equals(ClusterVerdict.NO_CLUSTER)
                 && !seen.dataDirectory().holdsData()) {
             return "wait while the nodes form a cluster. To see the next step, run on a node: etcd-aws plan";

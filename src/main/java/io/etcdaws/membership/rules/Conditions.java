@@ -351,8 +351,17 @@ public final class Conditions {
     private void checkTag(ClusterView view) {
         group.clusterTag()
                 .filter(tag -> tag.isReadable() && !tag.names(view.id()))
-                .ifPresent(tag -> add(
-                        Kind.TAG_DIFFERS, Describe.tagDiffers(tag, view.id()), Describe.toChangeTag(tag, view.id())));
+                .ifPresent(tag -> {
+                    String finding = Describe.tagDiffers(tag, view.id());
+                    observation
+                            .restoringNode()
+                            .ifPresentOrElse(
+                                    node -> add(
+                                            Kind.TAG_DIFFERS,
+                                            finding + ". A restore is under way on " + node,
+                                            MissingQuorum.toFinishRestoreOn(node)),
+                                    () -> add(Kind.TAG_DIFFERS, finding, Describe.toChangeTag(tag, view.id())));
+                });
     }
 
     private void checkTagReadable() {

@@ -65,7 +65,16 @@ record LeavingData(Observation observation, Policy policy) {
                 || (observation.dataDirectory().holdsData() && !(observation.ownEtcd() instanceof PeerState.Forming));
         boolean replaced =
                 observation.dataDirectory().cluster().filter(this::wasReplaced).isPresent();
-        return mayHaveServed && mayHoldData() && !replaced && found.withQuorum().isEmpty();
+        return mayHaveServed
+                && mayHoldData()
+                && !replaced
+                && found.withQuorum().stream().allMatch(this::isSecondCluster);
+    }
+
+    /** The voters of a second cluster save only their own data. */
+    private boolean isSecondCluster(ClusterView view) {
+        return mayBeNeededBeside(view)
+                && observation.tag().filter(tag -> !tag.names(view.id())).isPresent();
     }
 
     boolean mustStartData() {

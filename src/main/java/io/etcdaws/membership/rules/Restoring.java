@@ -372,7 +372,9 @@ public final class Restoring {
      */
     public static boolean isPlaced(ClusterId own, Optional<Instant> placedAt, Observation observation) {
         if (!servesHere(own, observation) || placedAt.isEmpty()) {
-            return isUnderWayHere(own, observation);
+            // Data that was damaged after it was put in place must be restored again.
+            return isUnderWayHere(own, observation)
+                    && observation.dataDirectory().flaw().isEmpty();
         }
         return observation.tag().filter(tag -> tag.names(own)).isPresent()
                 && !observation.hasPassed(TIME_TO_FINISH, placedAt.get());

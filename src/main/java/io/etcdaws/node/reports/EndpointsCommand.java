@@ -126,7 +126,8 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         try {
             members = ListedMembers.in(LimitedFile.readText(Path.of(file), LimitedFile.MIB));
         } catch (NoSuchFileException e) {
-            throw failed("found no peers file at " + file + ". Has etcd-aws run here?");
+            throw failed("found no peers file at " + file
+                    + ". If it is elsewhere, add --file FILE. If this machine has none, add --group NAME");
         } catch (IOException e) {
             throw failed("cannot read the peers file " + file + ": " + FileErrors.reason(e));
         }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
@@ -29,18 +30,27 @@ public final class OpenConditions {
     private volatile List<Condition> all = List.of();
 
     private final Logger log;
+    private final Function<Condition, String> text;
 
     public OpenConditions() {
-        this(LoggerFactory.getLogger(OpenConditions.class));
+        this(LoggerFactory.getLogger(OpenConditions.class), Condition::toString);
     }
 
-    private OpenConditions(Logger log) {
+    private OpenConditions(Logger log, Function<Condition, String> text) {
         this.log = log;
+        this.text = text;
+    }
+
+    /** Does not advise the command that is already running. */
+    public static OpenConditions ofCommand(String name) {
+        return new OpenConditions(
+                LoggerFactory.getLogger(OpenConditions.class),
+                it -> it.fix().contains("etcd-aws " + name) ? it.message() : it.toString());
     }
 
     /** For a command that prints them itself. */
     public static OpenConditions unlogged() {
-        return new OpenConditions(NOPLogger.NOP_LOGGER);
+        return new OpenConditions(NOPLogger.NOP_LOGGER, Condition::toString);
     }
 
     /** Those of the rounds come first. */
@@ -62,7 +72,8 @@ public final class OpenConditions {
         all = bySource.values().stream().flatMap(List::stream).toList();
         List<Condition> begun = without(found, before);
         List<Condition> ended = without(before, found);
-        begun.forEach(it -> log.warn("{} (condition {})", it, it.kind().name().toLowerCase(Locale.ROOT)));
+        begun.forEach(it ->
+                log.warn("{} (condition {})", text.apply(it), it.kind().name().toLowerCase(Locale.ROOT)));
         ended.forEach(it -> log.info("resolved: {}", it.message()));
         listeners.forEach(listener -> listener.changed(begun, ended));
     }

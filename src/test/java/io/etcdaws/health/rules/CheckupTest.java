@@ -240,13 +240,23 @@ class CheckupTest {
     }
 
     @Test
+    void duringARestoreNoOtherRestoreAndNoStartOfEtcdIsAdvised() {
+        Scene scene = scene().tag("replacing c2 on i-0000000b replaces c1");
+        Stream.of("a", "b", "c").forEach(node -> scene.peer(node, "not-serving"));
+
+        assertEquals(
+                Set.of("nodes: let the restore finish.", "cluster: let the restore finish."),
+                failing(scene).stream()
+                        .filter(it -> it.matches("(nodes|cluster):.*"))
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
     void findsWhatIsWrongInTheGroupAndTheCluster() {
         assertFails(scene().desired(4), "group: wait until AWS has");
         assertFails(scene().peer("c", "silent"), "nodes: open ports 2379 and");
         assertFails(scene().peer("c", "not-serving"), "nodes: start etcd there (systemctl");
-        assertFails(
-                scene().peer("c", "serving version 3.6.7 no-quorum"),
-                "nodes: if etcd has just started there, wait a minute. Otherwise open port 2380 between");
+        assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: if etcd has just");
         assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
         assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
         assertFails(scene().tag("c2"), "tag: if the data of");
@@ -307,7 +317,7 @@ class CheckupTest {
         connections = Map.of(
                 new MemberId(1), Set.of(new MemberId(2), new MemberId(3)),
                 new MemberId(2), Set.of(new MemberId(1)));
-        assertFails(scene(), "nodes: if etcd has just started there, wait a minute. Otherwise open port 2380 between");
+        assertFails(scene(), "nodes: open port 2380 between");
         assertEquals(
                 List.of("nodes: start etcd there (systemctl"),
                 failing(scene().peer("c", "not-serving")),

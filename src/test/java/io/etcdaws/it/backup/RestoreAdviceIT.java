@@ -44,7 +44,7 @@ class RestoreAdviceIT extends RestoringTest {
         survivor.with("ETCD_CURLOPTS", options);
 
         others.forEach(node -> node.machine().signal("STOP"));
-        assertEnds(7, "If they hang, terminate them", restore(survivor, "latest"));
+        assertEnds(7, "Terminate an instance only if it cannot come back", restore(survivor, "latest"));
         others.forEach(live::terminate);
         LabNode fresh = live.join();
         restore(fresh, "latest").succeeded();

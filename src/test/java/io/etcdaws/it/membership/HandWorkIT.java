@@ -1,6 +1,7 @@
 package io.etcdaws.it.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.EtcdGateway;
@@ -135,7 +136,9 @@ class HandWorkIT extends WholeProgramTest {
         assertEnds(7, "has paused the group", node.run("restart-etcd", "--unless-paused"));
         assertEquals(3, LabGroup.members(node).size());
 
-        assertHas("ended the pause", node.run("resume").succeeded());
+        Processes.Result resumed = node.run("resume");
+        assertHas("ended the pause", resumed.succeeded());
+        assertFalse(resumed.toString().contains("run: etcd-aws resume"), resumed::toString);
         awaitSaid(node, "has ended the pause");
         live.awaitLeft(lost);
         live.verify();

@@ -196,6 +196,12 @@ class ConditionsTest {
     }
 
     @Test
+    void nobodyIsAdvisedToReverseTheTagOfARestore() {
+        Scene scene = scene(A, B, C).tag("replacing c2 on i-0000000b replaces c1");
+        has(Kind.TAG_DIFFERS, "A restore is under way on i-0000000b", "let the restore finish", scene);
+    }
+
+    @Test
     void aRefusedTagIsReported() {
         Scene scene = scene(A, B, C).set("tag-refused", "5s");
         has(Kind.TAG_REFUSED, "autoscaling:CreateOrUpdateTags was denied", "set the group's tag", scene);

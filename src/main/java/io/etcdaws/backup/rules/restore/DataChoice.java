@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -53,9 +54,9 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         public Optional<String> whyNodesMayServe(Observation seen) {
             return Restoring.whyMostAreUnclear(seen)
                     .filter(why -> !replace && !acceptsLoss)
-                    .map(
-                            why -> why
-                                    + "; wait until they have started, and check the network between them and this node. If they hang, terminate them");
+                    .map(why -> why
+                            + ". If they are starting, wait. If etcd hangs there, restart it (systemctl restart etcd). Otherwise check the network between them and this node. "
+                            + NodeFault.LAST_RESORT);
         }
 
         /** Whether older data is what the operator wants. */
@@ -286,6 +287,21 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                                 .reduce(1, Math::max)));
     }
 
+    /**
+     * If the etcd that runs on this node gets beyond this limit, its cluster has served again. An accepted loss does not cover such writes.
+     * Only {@code --replace} does.
+     */
+    public Optional<RevisionLimit> limitWhileLost() {
+        return known.candidates().stream()
+                .filter(it -> criteria.acceptsLoss() && !criteria.replace())
+                .filter(it -> it.kind() == Kind.RUNNING_MEMBER
+                        && it.name().equals(seen.self().id().value()))
+                .findFirst()
+                .flatMap(own -> own.version()
+                        .cluster()
+                        .map(id -> new RevisionLimit(id, own.version().revision())));
+    }
+
     /** The data to advise: this one, unless the operator wants the latest and a node has newer data. */
     public Optional<Candidate> bestBeside(Optional<Candidate> offered) {
         Stream<Candidate> live = known.candidates().stream()
@@ -329,9 +345,9 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                 .toList();
         return unread.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        ids(unread) + " may have newer data, but no etcd answers there. Start the instance and its etcd"
-                                + " (systemctl start etcd), or terminate it if its data is lost. Then run this command again");
+                : Optional.of(ids(unread) + " may have newer data, but no etcd answers there. Bring back "
+                        + unread.get(0).id() + ": " + NodeFault.fixFor(unread.get(0), seen) + ". "
+                        + NodeFault.LAST_RESORT + ". Then run this command again");
     }
 
     /** Data that has got later changes since the plan was made, although the operator wants the latest. */

@@ -22,7 +22,9 @@ public final class SnapshotsOnly {
     public record Saved(DataVersion version, Instant readBy, boolean usable) {
 
         private boolean isBefore(Instant time) {
-            return !version.at().isAfter(time) && !readBy.isAfter(time.plus(TO_BEGIN));
+            // Whoever gives the very time of a snapshot means that snapshot.
+            Instant limit = version.at().equals(time) ? time.plus(TO_BEGIN) : time;
+            return !version.at().isAfter(time) && !readBy.isAfter(limit);
         }
     }
 

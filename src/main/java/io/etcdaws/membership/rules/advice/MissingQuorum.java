@@ -1,7 +1,6 @@
 package io.etcdaws.membership.rules.advice;
 
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
@@ -21,16 +20,17 @@ import java.util.stream.Stream;
 public record MissingQuorum(ClusterView view, Observation seen) {
     public static final String RESTORE = "etcd-aws snapshot restore latest";
 
+    public static String toFinishRestoreOn(InstanceId node) {
+        return "let the restore finish. If it was interrupted, run the same command again on " + node;
+    }
+
     public Condition condition() {
         int voters = view.voters().size();
-        Optional<InstanceId> restoring = seen.tag()
-                .flatMap(ClusterTag::restore)
-                .map(ClusterTag.PendingRestore::on)
-                .filter(seen.group()::mayReturn);
+        Optional<InstanceId> restoring = seen.restoringNode();
         if (restoring.isPresent()) {
             return condition(
                     "has no quorum, and a restore is under way on " + restoring.get(),
-                    "let the restore finish. If it was interrupted, run the same command again there");
+                    toFinishRestoreOn(restoring.get()));
         }
         if (voters == 0) {
             return condition(
@@ -68,7 +68,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         return faults.entrySet().stream()
                         .map(it -> names(it.getValue()) + ": " + it.getKey().fixFor(instancesOf(it.getValue())))
                         .collect(Collectors.joining(". Bring back ", "bring back ", ""))
-                + ". Terminate an instance only if it cannot come back, because its data is lost with it. Only if too few come back: "
+                + ". " + NodeFault.LAST_RESORT + ". Only if too few come back: "
                 + RESTORE;
     }
 

@@ -29,6 +29,9 @@ public enum NodeFault {
     /** Nothing is wrong with this node. */
     TOO_FEW_OTHERS("nothing on that node: too few other members run");
 
+    public static final String LAST_RESORT =
+            "Terminate an instance only if it cannot come back, because its data is lost with it";
+
     private final String fix;
 
     NodeFault(String fix) {

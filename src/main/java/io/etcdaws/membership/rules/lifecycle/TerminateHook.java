@@ -38,16 +38,18 @@ public final class TerminateHook {
         return leaves
                 && dataMatters
                 && !known.hooks().handled().contains(Transition.TERMINATING)
-                && known.last().filter(TerminateHook::releases).isEmpty();
+                && known.last().filter(last -> releases(last, known.hooks())).isEmpty();
     }
 
-    /** A restore on another node may be waiting for the termination of this instance. */
-    private static boolean releases(Decision decided) {
+    /** A restore on another node may be waiting for the termination of this instance. One that only gets a new root volume joins the restored cluster. */
+    private static boolean releases(Decision decided, Hooks hooks) {
         Rule rule = decided.reason().rule();
         return decided instanceof CompleteLifecycle complete
                 ? complete.transition() == Transition.TERMINATING
                 : rule == Rule.ENTER_WARM_POOL
-                        || (rule == Rule.RESTORE_SNAPSHOT && !(decided instanceof HoldLifecycle));
+                        || (rule == Rule.RESTORE_SNAPSHOT
+                                && !(decided instanceof HoldLifecycle)
+                                && !RootVolume.isHeld(hooks));
     }
 
     /**

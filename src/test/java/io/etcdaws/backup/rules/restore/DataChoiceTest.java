@@ -290,6 +290,14 @@ class DataChoiceTest {
     }
 
     @Test
+    void anEtcdThatHangsIsToBeRestartedAndNotStarted() {
+        Candidate snapshot = snapshot(10);
+        nodes.put(2, new PeerState.Silent("timed out", false, true));
+
+        assertRefusesUntilTheLossIsAccepted(snapshot, "restart it: systemctl restart etcd");
+    }
+
+    @Test
     void aMemberWithADnsNameAndACustomNameMayBeOnAnyStoppedNode() {
         nodes.put(2, STOPPED);
 

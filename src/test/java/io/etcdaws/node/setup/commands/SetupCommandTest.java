@@ -98,7 +98,8 @@ class SetupCommandTest {
 
     @Test
     void aNodeThatLeavesPeriodicModeLosesTheLockFileOfThatMode() throws IOException {
-        String lock = PeriodicLock.beside(Path.of(Layout.PEERS_FILE)).path().toString();
+        String lock =
+                PeriodicLock.beside(Path.of(Layout.STATE, "etcd-peers")).path().toString();
         setup.succeeds("--role member");
         host.write(lock, "");
         host.exits("systemctl -q is-enabled etcd-aws.service", 0);
