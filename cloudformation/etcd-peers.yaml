@@ -910,7 +910,7 @@ Resources:
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
-                  --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'
+                  --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
               TlsOption: !If
                 - HasOwnAuthority

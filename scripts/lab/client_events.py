@@ -13,6 +13,7 @@ from benchmark import Lab, Row
 from cluster import SecureCluster, await_state
 from nodes import Machine
 from proxy_clients import Connection, hung, isolated, killed, unreachable
+from runbooks import block
 from support import running, wait_until
 
 FAULT_SECONDS = 9
@@ -57,16 +58,22 @@ class Events:
         yield from self.busy_processors()
         yield from self.faults()
         yield from self.planned("restart-etcd on all", self.restart_all)
-        yield from self.defragmentation()
+        yield from self.defragmentation("")
+        self.report_progress_often()
+        yield from self.defragmentation(" with frequent progress reports")
         yield from self.planned("all members are replaced", self.replace_all)  # the fixed list is useless afterwards
 
-    @contextlib.contextmanager
-    def clients(self) -> Iterator[None]:
-        """First spreads the connections over all members again. Otherwise a fault could hit a member without clients."""
+    def spread(self) -> None:
+        """Spreads the connections over all members again. Otherwise a fault could hit a member without clients."""
         self.cluster.await_service()
         self.proxy.run("systemctl", "restart", "etcd-aws-proxy", "etcd-gateway")
         for server in self.servers:
             wait_until(server.serves_all_kinds, "the API server has connected again")
+
+    @contextlib.contextmanager
+    def clients(self, first: Callable[[], object] = lambda: None) -> Iterator[None]:
+        self.spread()
+        first()
         with contextlib.ExitStack() as stack:
             for server in self.servers:
                 stack.enter_context(server.used())
@@ -144,13 +151,17 @@ class Events:
             old.destroy()
             self.cluster.cloud.aws.ask(f"remove {old.instance}")
 
-    def defragmentation(self) -> Iterator[Row]:
+    def report_progress_often(self) -> None:
+        for node in self.leader_last():
+            self.cluster.run_block(node, block("Watches that move", "PROGRESS_NOTIFY"))
+
+    def defragmentation(self, how: str) -> Iterator[Row]:
+        """The data is new, so a watch that moves may have to read all of it."""
         node = self.cluster.leader()
         fill = f"seq {self.megabytes} | xargs -P 3 -I N sh -c 'etcdctl put filling/N </root/value'"
-        self.cluster.run_block(node, f"head -c 1000000 /dev/urandom >/root/value; {fill}")
-        with self.clients():
+        with self.clients(first=lambda: self.cluster.run_block(node, f"head -c 1000000 /dev/urandom >/root/value; {fill}")):
             node.run("etcd-aws", "defrag", "--timeout", "2m")
-        yield self.row(f"{self.megabytes} MB are defragmented: failed or slow requests in a row", TARGET_SECONDS, "s", longest_disturbance)
+        yield self.row(f"{self.megabytes} MB are defragmented{how}: failed or slow requests in a row", TARGET_SECONDS, "s", longest_disturbance)
         revision = self.cluster.etcdctl(node, "del", "--prefix", "filling/", "--command-timeout=1m")["header"]["revision"]
         for server in self.servers:  # their watches must not be behind the compaction
             for kind in KINDS:

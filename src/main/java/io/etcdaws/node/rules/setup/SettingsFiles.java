@@ -86,6 +86,11 @@ public final class SettingsFiles {
                     .set("ETCD_AUTO_COMPACTION_MODE", "periodic")
                     .set("ETCD_AUTO_COMPACTION_RETENTION", "1h");
         }
-        return lines.setAsGiven(options.etcdSettings()).text();
+        Map<String, String> given = new LinkedHashMap<>(options.etcdSettings());
+        // The templates give the new name, and etcd 3.6 does not start with both.
+        if (given.containsKey("ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL")) {
+            given.remove("ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s");
+        }
+        return lines.setAsGiven(given).text();
     }
 }

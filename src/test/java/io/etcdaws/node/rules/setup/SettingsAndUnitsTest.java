@@ -33,6 +33,16 @@ class SettingsAndUnitsTest {
     }
 
     @Test
+    void theOldNameOfTheProgressIntervalReplacesTheSettingOfTheTemplates() {
+        String old = "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL=1s";
+        SetupOptions both = options("--etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --etcd-set " + old);
+
+        assertEquals(
+                SettingsFiles.of(options("--etcd-set " + old), Tls.OFF, Forwarder.NONE),
+                SettingsFiles.of(both, Tls.OFF, Forwarder.NONE));
+    }
+
+    @Test
     void letsTheServiceWriteToADirectoryForSnapshots() {
         String dropIn = SettingsFiles.allowingToWrite("/mnt/a b%\"").orElseThrow();
 
