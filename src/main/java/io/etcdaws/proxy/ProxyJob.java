@@ -61,9 +61,8 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
             config = storeFiles(haproxy, members);
         } catch (IOException | CredentialsException | GeneralSecurityException e) {
             if (hasRun) {
-                follow(
-                        haproxy,
-                        members); // A full disk or a bad certificate must not leave the clients with old members.
+                // A full disk or a bad certificate must not leave the clients with old members.
+                follow(haproxy, members);
             }
             throw e;
         }

@@ -1,5 +1,6 @@
 package io.etcdaws.proxy.rules;
 
+import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -22,11 +23,11 @@ import java.util.stream.Stream;
  */
 public record Destination(String name, Address address, Optional<String> reserve) {
 
-    /** Empty unless the group's cluster has quorum. The proxy then keeps its last list. */
+    /** Empty unless a single cluster has quorum, or the tag names one of several. The proxy then keeps its last list. */
     public static List<Destination> in(Observation seen) {
-        Observation ofGroup = seen.clusters().isSeveral() ? withOnlyTaggedCluster(seen) : seen;
+        Optional<ClusterView> cluster = taggedOfSeveral(seen).or(() -> SeenCluster.withQuorum(seen));
         Map<Address, Destination> found = new TreeMap<>();
-        SeenCluster.withQuorum(ofGroup).ifPresent(view -> {
+        cluster.ifPresent(view -> {
             for (Member member : view.members()) {
                 addressOf(member, view, seen)
                         .ifPresent(address -> found.putIfAbsent(
@@ -36,14 +37,17 @@ public record Destination(String name, Address address, Optional<String> reserve
         return List.copyOf(found.values());
     }
 
-    /** Without a tag, no cluster is left. */
-    private static Observation withOnlyTaggedCluster(Observation seen) {
+    /** The tagged cluster counts even without quorum: clients must not write to another one. */
+    private static Optional<ClusterView> taggedOfSeveral(Observation seen) {
+        if (ClusterFinder.clustersOfTheGroup(seen).size() < 2) {
+            return Optional.empty();
+        }
         Map<Address, PeerState> peers = new TreeMap<>(seen.peers());
         peers.values()
                 .removeIf(peer -> peer.reportedCluster()
                         .filter(id -> seen.tag().filter(tag -> tag.names(id)).isEmpty())
                         .isPresent());
-        return seen.with(peers);
+        return seen.with(peers).clusters().view();
     }
 
     /** Another etcd may have got the address of a dead member, and would pass the check. */

@@ -51,6 +51,10 @@ class DestinationTest {
         assertEquals(
                 List.of("10.0.0.1", "10.0.0.2"),
                 of(scene("a leader", "b voter", "c voter cluster c2").tag("c1")));
+        assertEquals(
+                List.of("10.0.0.1", "10.0.0.2"),
+                of(scene("a voter no-quorum", "b voter silent", "c voter cluster c2")
+                        .tag("c1")));
     }
 
     @Test
