@@ -106,7 +106,6 @@ final class RestoreSimulationTest {
         "75004910, a detached node with wrong values saves a snapshot after many voters have left",
         "75011258, the clock of the store is behind and a snapshot has a write from just after the time",
         "75018906, the group shuts down while only a second cluster serves",
-        "75025548, a hung majority recovers just before a restore with an accepted loss tags the group",
         "75035806, the clock of the store jumps before an upload starts again",
         "75036848, the restored data is damaged before it first serves",
         "75033710, a node waits for a new root volume during a restore",
@@ -157,5 +156,16 @@ final class RestoreSimulationTest {
         Set<Option> options = new HashSet<>(plan.options());
         options.removeAll(Set.of(Option.ONE_SHOT, Option.DATA_DIRECTORY_UNKNOWN, Option.STARTS_WITHOUT_DECISION));
         return new Plan(plan.seed(), plan.nodes(), plan.version(), options, steps, Math.max(plan.quietAt(), 65_000));
+    }
+
+    @Test
+    void aHungMajorityThatRecoversJustBeforeTheTagKeepsItsClusterDespiteAnAcceptedLoss() {
+        List<String> lines = new ArrayList<>();
+        try (VirtualActors actors = new VirtualActors()) {
+            assertEquals(Optional.empty(), Simulation.explain(Plan.of(75025548, 1, 7), actors, lines::add));
+        }
+
+        assertTrue(lines.stream().anyMatch(it -> it.contains("Its cluster has accepted writes since then")));
+        assertTrue(lines.stream().noneMatch(it -> it.contains("serves the restored data")));
     }
 }

@@ -156,7 +156,10 @@ final class Fencing {
         Supplier<Duration> waited = ports.machine().stopwatch();
         do {
             Observation seen = group.observe();
-            Optional<ClusterTag> before = Restoring.withdrawn(restored, seen);
+            Optional<ClusterTag> before = seen.tag()
+                    .flatMap(ClusterTag::limit)
+                    .or(() -> limitWhileLost)
+                    .flatMap(it -> Restoring.withdrawn(restored, it.cluster(), seen));
             if (before.isPresent()) {
                 ports.aws().writeTag(before.get(), seen);
                 sinceTag = ports.machine().stopwatch();

@@ -114,8 +114,8 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
             List<String> files = store.list(prefix + id + ".");
             return files.contains(prefix + id + Snapshots.DESCRIPTION) && !files.contains(prefix + id + Snapshots.DATA);
         } catch (IOException e) {
-            return false; // A store that cannot list still gets the snapshot. An old description shows when the new one
-            // is written.
+            // A store that cannot list still gets the snapshot.
+            return false;
         }
     }
 

@@ -380,12 +380,12 @@ public final class Restoring {
                 && !observation.hasPassed(TIME_TO_FINISH, placedAt.get());
     }
 
-    /** The tag that lets the old cluster start again; empty unless this node restores that cluster, with a limit. */
-    public static Optional<ClusterTag> withdrawn(ClusterId restored, Observation observation) {
+    /** The tag that lets the old cluster start again; empty unless this node restores that cluster. */
+    public static Optional<ClusterTag> withdrawn(ClusterId restored, ClusterId old, Observation observation) {
         return observation
                 .tag()
                 .filter(tag -> isUnderWayHere(restored, observation))
-                .flatMap(tag -> tag.limit().map(limit -> tag.served(limit.cluster())));
+                .map(tag -> tag.served(old));
     }
 
     /** Whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */

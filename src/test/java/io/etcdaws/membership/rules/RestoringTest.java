@@ -253,7 +253,9 @@ class RestoringTest {
         assertEquals(Kind.NEWER_DATA, start(scene).kind());
         assertEquals(
                 "c1 replaces c0",
-                Restoring.withdrawn(RESTORED, scene.observation()).orElseThrow().toString());
+                Restoring.withdrawn(RESTORED, new ClusterId(0xc1), scene.observation())
+                        .orElseThrow()
+                        .toString());
     }
 
     // The tag.
