@@ -20,6 +20,7 @@ import io.etcdaws.simulation.aws.StoreModel;
 import io.etcdaws.simulation.checker.BeginsWithItsBackupOnce;
 import io.etcdaws.simulation.checker.ChangeInvariants;
 import io.etcdaws.simulation.checker.CommonExcuses;
+import io.etcdaws.simulation.checker.Convergence;
 import io.etcdaws.simulation.checker.DataInvariants;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.checker.FormingInvariants;

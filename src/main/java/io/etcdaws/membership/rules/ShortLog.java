@@ -75,7 +75,7 @@ final class ShortLog {
     private static String describeWait(Flaw flaw, Observation observation) {
         return "the data on this node " + flaw + ". etcd must not start with this log"
                 + (MissingQuorum.isAlone(observation)
-                        ? ", because it may lack acknowledged writes"
+                        ? ", because that could lose acknowledged writes"
                         : " until the other members have a quorum, because its vote could lose acknowledged writes");
     }
 }

@@ -254,7 +254,7 @@ class S3StoreTest {
         fail(operation, 1, error(status, code, "It is gone."));
         fail("Abort", 1, error(404, "NoSuchUpload", "It is gone."));
         assertTrue(saveSnapshot().isPresent());
-        assertEquals(2, requests("Create").size());
+        assertEquals(3, requests("Create").size(), "two uploads, and one that reads the time between them");
         assertEquals(1, requests("Put").size(), "the description");
     }
 

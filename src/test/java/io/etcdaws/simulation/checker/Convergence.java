@@ -1,9 +1,10 @@
-package io.etcdaws.simulation;
+package io.etcdaws.simulation.checker;
 
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.util.List;
