@@ -29,7 +29,7 @@ class ConfirmedSnapshotIT extends RecordingTest {
         Processes.Running program = periodicMode(sick.with("ETCD_AWS_SNAPSHOT_INTERVAL", "3s")
                 .with("ETCD_AWS_CHANGES_INTERVAL", "off")
                 .with("ETCD_AWS_RECONCILE_INTERVAL", "1s")
-                .with("JAVA_TOOL_OPTIONS", "-Detcd-aws.compare.interval-per-gb=30d"));
+                .with("ETCD_AWS_COMPARE_INTERVAL_PER_GB", "30d"));
         awaitSaid(program, "saved snapshot");
         assertSays(sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy");
 
