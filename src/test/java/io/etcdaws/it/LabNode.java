@@ -37,6 +37,7 @@ public final class LabNode {
     private int clientPort = 2379;
     private int peerPort = 2380;
     private List<String> serviceArguments = List.of();
+    private boolean hasLabPort = true;
     private List<String> namespace = List.of();
     private List<String> asGroup = List.of();
     private List<String> etcdPrefix = List.of();
@@ -110,6 +111,12 @@ public final class LabNode {
 
     public LabNode withEtcdFlag(String flag) {
         etcdFlags.add(flag);
+        return this;
+    }
+
+    /** Whether etcd also listens at {@link #labUrl} from its next start. A flag cannot close it: etcd adds repeated URLs up. */
+    public LabNode withLabPort(boolean open) {
+        hasLabPort = open;
         return this;
     }
 
@@ -238,7 +245,7 @@ public final class LabNode {
                 // No machine really loses power here, so writes survive without fsync.
                 "--unsafe-no-fsync",
                 "--data-dir=" + dataDirectory(),
-                "--listen-client-urls=" + clientUrl() + "," + labUrl(),
+                "--listen-client-urls=" + clientUrl() + (hasLabPort ? "," + labUrl() : ""),
                 "--advertise-client-urls=" + clientUrl(),
                 "--listen-peer-urls=" + peerUrl(),
                 "--initial-advertise-peer-urls=" + peerUrl());

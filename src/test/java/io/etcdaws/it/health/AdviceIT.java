@@ -126,8 +126,8 @@ class AdviceIT extends RecordingTest {
         Certificates.create(directory, group, "/CN=node", "serverAuth").protect(node);
         group.serving();
         // Otherwise the gateway may call etcd through the lab's port, which has no TLS.
-        String onlyTls = "--listen-client-urls=https://" + node.address() + ":2379";
-        restartEtcd(node.withEtcdFlag(onlyTls));
+        restartEtcd(node.withLabPort(false));
+        awaitStatus(node, "lacks the extended key usage clientAuth");
         assertEnds(10, "lacks the extended key usage clientAuth", node.run("status"));
 
         // The running etcd keeps its certificate for the gateway, and etcd-aws gets a good one of the same authority.
@@ -142,7 +142,7 @@ class AdviceIT extends RecordingTest {
         restartEtcd(node.with("ETCD_CURLOPTS", options));
         awaitStatus(node, "1 of 1 voter");
 
-        restartEtcd(node.withEtcdFlag(onlyTls + "," + node.labUrl()));
+        restartEtcd(node.withLabPort(true));
         LabGroup.awaitHealthy(List.of(node));
         requireLogin(node);
         awaitStatus(node, "a certificate without one");
