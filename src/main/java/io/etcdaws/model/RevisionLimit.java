@@ -20,7 +20,7 @@ public record RevisionLimit(ClusterId cluster, long revision, Optional<InstanceI
         this(cluster, revision, Optional.empty());
     }
 
-    static Optional<RevisionLimit> parse(String word) {
+    public static Optional<RevisionLimit> parse(String word) {
         Matcher parts = TEXT.matcher(word);
         return parts.matches()
                 ? Optional.of(new RevisionLimit(

@@ -30,7 +30,6 @@ final class Fencing {
     private final RestoredData data;
     private final EtcdTool tool;
     private Optional<RevisionLimit> limit = Optional.empty();
-    private Optional<RevisionLimit> limitWhileLost = Optional.empty();
 
     Fencing(GroupWatch group, RestoredData data, EtcdTool tool) {
         this.group = group;
@@ -42,7 +41,6 @@ final class Fencing {
 
     void begin(ClusterId restored, RestorePlan.Begin plan, Observation seen) throws CommandFailed {
         limit = plan.choice().limit(plan.data());
-        limitWhileLost = plan.choice().limitWhileLost();
         claim(restored, seen);
     }
 
@@ -53,6 +51,7 @@ final class Fencing {
 
     /** Returns when the restored cluster may start. The old data of this node must be set aside. */
     void await(ClusterId restored, Node self) throws CommandFailed, IOException {
+        Optional<RevisionLimit> limitWhileLost = data.limitWhileLost();
         if (limitWhileLost.isPresent() && data.keptExceeds(limitWhileLost.get(), tool)) {
             cancel(self.id(), "Its cluster has accepted writes since then", restored, self);
         }
@@ -151,6 +150,7 @@ final class Fencing {
 
     private void cancel(InstanceId newer, String remark, ClusterId restored, Node self)
             throws CommandFailed, IOException {
+        Optional<RevisionLimit> limitWhileLost = data.limitWhileLost();
         // A node that confirms at this moment writes the restore into the tag again.
         Supplier<Duration> sinceTag = ports.machine().stopwatch();
         Supplier<Duration> waited = ports.machine().stopwatch();

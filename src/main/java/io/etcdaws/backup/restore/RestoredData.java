@@ -2,6 +2,7 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -37,6 +38,7 @@ final class RestoredData {
     private static final String TYPED = "typed";
     private static final String KEPT = "kept";
     private static final String BOOT = "boot";
+    private static final String LOST_AT = "lost-at";
 
     /** The database in a member's directory. */
     private static final Path DATABASE = Path.of("snap", "db");
@@ -92,13 +94,17 @@ final class RestoredData {
      *
      * @return the new cluster's id
      */
-    ClusterId begin(Path prepared, Restore.Request request, boolean goesBack) throws IOException {
+    ClusterId begin(Path prepared, Restore.Request request, DataChoice choice) throws IOException {
+        boolean goesBack = choice.criteria().goesBack();
         Path target = workFile("data");
         ScratchDirectory.deleteTree(target);
         Files.move(prepared, target, StandardCopyOption.ATOMIC_MOVE);
         Files.writeString(workFile(REQUEST), request.data());
         Files.writeString(workFile(TYPED), request.typed());
         Files.deleteIfExists(workFile(KEPT));
+        Files.writeString(
+                workFile(LOST_AT),
+                choice.limitWhileLost().map(RevisionLimit::toString).orElse(""));
         Files.writeString(workFile(GOES_BACK), goesBack || !request.until().isLatest() ? request.data() : "");
         return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
     }
@@ -111,6 +117,11 @@ final class RestoredData {
     /** Whether the restore that has begun goes back in time. */
     boolean restoresThePast() throws IOException {
         return note(GOES_BACK).filter(it -> !it.isEmpty()).isPresent();
+    }
+
+    /** See {@link DataChoice#limitWhileLost}. It applies only to this node, so the tag does not have it. */
+    Optional<RevisionLimit> limitWhileLost() throws IOException {
+        return note(LOST_AT).flatMap(RevisionLimit::parse);
     }
 
     boolean wasTypedAs(String typed) throws IOException {
@@ -229,7 +240,7 @@ final class RestoredData {
 
     /** Deletes what was only made for the restore. The workspaces of other runs stay. */
     void cleanUp() throws IOException {
-        for (String name : List.of("data", REQUEST, GOES_BACK, TYPED, KEPT, BOOT)) {
+        for (String name : List.of("data", REQUEST, GOES_BACK, TYPED, KEPT, BOOT, LOST_AT)) {
             ScratchDirectory.deleteTree(directory.resolve(WORK).resolve(name));
         }
     }

@@ -83,6 +83,10 @@ final class FakePorts
     boolean unitRuns = true;
     boolean killedAfterTagging;
     boolean losesAnswerOfTag;
+    boolean killedAfterSettingAside;
+
+    /** If present, etcd runs here with the old data, without a leader, and reports this revision. */
+    OptionalLong oldRevision = OptionalLong.empty();
 
     FakePorts(Path data) {
         this.data = data;
@@ -120,10 +124,14 @@ final class FakePorts
         return Samples.observation(now, SELF, group, here, Map.of(SELF.address(), etcd(here)));
     }
 
-    /** Only the restored data can start: the old cluster has no quorum. */
+    /** Only the restored data can serve: the old cluster has no quorum. */
     private PeerState etcd(DataDirectory here) {
         Optional<DataDirectory.Identity> restored =
                 here.identity().filter(own -> own.cluster().toString().equals(RESTORED));
+        if (restored.isEmpty() && here.identity().isPresent() && oldRevision.isPresent()) {
+            DataDirectory.Identity old = here.identity().get();
+            return Samples.serving(old.cluster(), old.member(), List.of(), Optional.empty(), false, false);
+        }
         return restored.isEmpty() || !unitRuns
                 ? new PeerState.NotServing()
                 : Samples.serving(
@@ -223,7 +231,7 @@ final class FakePorts
 
     @Override
     public OptionalLong revision(Address address) {
-        return OptionalLong.empty();
+        return address.equals(SELF.address()) ? oldRevision : OptionalLong.empty();
     }
 
     @Override
@@ -234,6 +242,9 @@ final class FakePorts
     @Override
     public void say(String line) {
         count();
+        if (killedAfterSettingAside && line.contains("is kept in")) {
+            throw new Killed();
+        }
         said += line + "\n";
     }
 

@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -287,6 +288,19 @@ class RestoreTest {
 
         assertEquals("restored", inPlace());
         assertEquals(2, restored(), "the data was prepared again");
+    }
+
+    @Test
+    void anAcceptedLossDoesNotCoverLaterWritesEvenAfterAKill() throws Exception {
+        fake.oldRevision = OptionalLong.of(1);
+        fake.killedAfterSettingAside = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
+
+        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+
+        assertTrue(String.valueOf(refused.getMessage()).contains("has accepted writes since then"), refused::toString);
+        assertEquals("old", inPlace());
+        assertFalse(fake.tag.startsWith("restoring"), fake.tag);
     }
 
     @Test
