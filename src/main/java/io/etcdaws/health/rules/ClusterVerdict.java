@@ -64,7 +64,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
                 && !hasSilentMember
                 && seen.tag().filter(tag -> !tag.forming()).isEmpty()
                 && !seen.reachesNoOther()) {
-            return NO_CLUSTER;
+            return mayServeUnread(seen) ? unknown("etcd answers, but this node cannot read its state") : NO_CLUSTER;
         }
         return seen.reachesNoOther()
                         && seen.otherInstances()
@@ -104,6 +104,12 @@ public record ClusterVerdict(Level level, String state, String detail) {
                     Level.PROBLEM, "Incomplete", voters + " of " + wanted + " voters have joined" + left);
         }
         return new ClusterVerdict(spare == 0 ? Level.WARNING : Level.UNCHECKED, "Serving", count + left);
+    }
+
+    /** Whether an etcd runs that does not tell this node its state, for example because it refuses the certificate. */
+    static boolean mayServeUnread(Observation seen) {
+        return seen.peers().values().stream()
+                .anyMatch(etcd -> etcd instanceof PeerState.Rejected || etcd.runsUnreadably());
     }
 
     /** Whether the other voters could have a quorum that this node does not see. */

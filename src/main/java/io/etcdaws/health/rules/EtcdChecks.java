@@ -71,6 +71,9 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         if (seen.restoringNode().isPresent()) {
             return MissingQuorum.toFinishRestoreOn(seen.restoringNode().get());
         }
+        if (ClusterVerdict.mayServeUnread(seen)) {
+            return "correct the other problems first, because the cluster may be serving";
+        }
         if (ClusterVerdict.of(seen).equals(ClusterVerdict.NO_CLUSTER)
                 && !seen.dataDirectory().holdsData()) {
             return "wait while the nodes form a cluster. To see the next step, run on a node: etcd-aws plan";

@@ -127,7 +127,7 @@ class AdviceIT extends RecordingTest {
         group.serving();
         // Otherwise the gateway may call etcd through the lab's port, which has no TLS.
         restartEtcd(node.withLabPort(false));
-        awaitStatus(node, "lacks the extended key usage clientAuth");
+        assertLacks(awaitStatus(node, "Unknown: etcd answers, but"), "wait while the nodes form", "snapshot restore");
         assertEnds(10, "lacks the extended key usage clientAuth", node.run("status"));
 
         // The running etcd keeps its certificate for the gateway, and etcd-aws gets a good one of the same authority.
