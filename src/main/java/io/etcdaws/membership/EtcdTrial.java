@@ -74,15 +74,24 @@ public record EtcdTrial(Path program) {
                         + " nor etcd's data directory has " + Describe.megabytes(needed) + " free for a copy"));
     }
 
-    private Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
+    /** The error with which etcd ends; empty if it still runs that long after it has opened its ports. */
+    Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
         try (ScratchProcess etcd = ScratchProcess.startToReplay(program, data)) {
-            Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
-            while (etcd.runs() && !listens(etcd)) {
-                if (!retry.pause()) {
-                    throw new IOException("a scratch etcd did not start within " + Describe.duration(TIME_TO_START));
-                }
+            Optional<String> error;
+            do {
+                awaitPortsOrEnd(etcd);
+                error = etcd.errorWithin(afterStart);
+            } while (etcd.startAgainIfPortWasTaken());
+            return error.map(it -> it.replace(data + "/", ""));
+        }
+    }
+
+    private static void awaitPortsOrEnd(ScratchProcess etcd) throws IOException {
+        Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
+        while (etcd.runs() && !listens(etcd)) {
+            if (!retry.pause()) {
+                throw new IOException("a scratch etcd did not start within " + Describe.duration(TIME_TO_START));
             }
-            return etcd.errorWithin(afterStart).map(error -> error.replace(data + "/", ""));
         }
     }
 

@@ -165,18 +165,27 @@ public final class ScratchProcess implements AutoCloseable {
     }
 
     private void failOrStartAgain(String failure) throws IOException {
+        if (!startAgainIfPortWasTaken()) {
+            throw new IOException(failure + ": " + reason());
+        }
+    }
+
+    /** Returns whether etcd had ended for that reason, and has now started with other ports. */
+    public boolean startAgainIfPortWasTaken() throws IOException {
         AtExit.cancelIfBegun();
-        Process process = started.etcd().process();
-        boolean ended = !process.isAlive();
-        String reason = ended && process.exitValue() == KILLED
-                ? "it was killed, probably for lack of memory"
-                : ToolOutput.reason(new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
-        if (!ended || !reason.contains("address already in use") || attempts == ATTEMPTS) {
-            throw new IOException(failure + ": " + reason);
+        if (runs() || !reason().contains("address already in use") || attempts == ATTEMPTS) {
+            return false;
         }
         attempts++;
         close();
         started = start.withFreePorts();
+        return true;
+    }
+
+    private String reason() throws IOException {
+        return !runs() && started.etcd().process().exitValue() == KILLED
+                ? "it was killed, probably for lack of memory"
+                : ToolOutput.reason(new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
     }
 
     /** Whether this etcd says that it serves on its endpoint. Until then, an answer there may come from another process. */
