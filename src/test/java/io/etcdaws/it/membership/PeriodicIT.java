@@ -301,7 +301,7 @@ class PeriodicIT extends SharedGroupTest {
                         && !name.contains("witnesses")
                         && !name.contains(".start")
                         && !name.contains(".entry"));
-        assertEquals(Set.of("etcd-peers", "etcd-peers.lock"), Set.of(files));
+        assertEquals(Set.of("etcd-peers", "etcd-peers.lock", "etcd-peers.periodic"), Set.of(files));
         node.machine().periodic().enable();
         node.machine().supervise();
     }
