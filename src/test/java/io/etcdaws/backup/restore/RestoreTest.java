@@ -5,160 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
-import io.etcdaws.backup.restore.Restore.Request;
-import io.etcdaws.backup.restore.Restore.Target;
 import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.backup.store.DirectoryStore;
-import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of a restore, with etcd's tool, AWS and the other nodes replaced. */
-class RestoreTest {
-    /** Stands for etcdutl: every snapshot is restored as the same cluster. */
-    private static final String TOOL = """
-            #!/bin/sh
-            case "$2 $3" in
-              status*)
-                if grep -q zeroed "$3"; then printf 'panic: page 9: invalid type\\n\\ttx_check.go:30 +0xf2\\n'; exit 2; fi
-                echo '{"hash":1,"revision":7,"totalKey":1,"totalSize":20480}' ;;
-              "restore --help") echo "--bump-revision" ;;
-              restore*)
-                echo "$*" >>"${0%/*}/restored"
-                for argument; do case "$argument" in --data-dir=*) target=${argument#*=} ;; esac; done
-                mkdir -p "$target/member/wal" "$target/member/snap"
-                echo restored >"$target/member/snap/db"
-                cp "${0%/*}/log" "$target/member/wal/0000000000000000-0000000000000000.wal" ;;
-            esac
-            """;
-
-    private static final String RELEASED =
-            "src/test/resources/released/fb450a68/stored/snapshots/etcd-1/1e8aba2dfc0e331f/2026-12-26T055006Z";
-
-    /** Even, so that the last answer of {@link FakePorts} before the timeout lists both nodes. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(22);
-
-    @TempDir
-    Path directory = Path.of("unset");
-
-    private boolean replace;
-    private Moment until = Moment.LATEST;
-    private String typedTimes = "";
-
-    /** No etcd runs on the other node, which may have data. */
-    private boolean acceptsLoss = true;
-
-    private Path data = Path.of("unset");
-    private Path snapshot = Path.of("unset");
-    private FakePorts fake = new FakePorts(Path.of("unset"));
-
-    @BeforeEach
-    void anOldMemberWhoseClusterHasLostItsQuorum() throws IOException {
-        Path tool = Files.writeString(directory.resolve("etcdutl"), TOOL);
-        Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
-        Files.write(directory.resolve("log"), Samples.writeAheadLog(0));
-        snapshot = Files.copy(
-                Path.of(RELEASED + ".db.gz"), directory.resolve("snapshot"), StandardCopyOption.REPLACE_EXISTING);
-        data = Files.createTempDirectory(directory, "data");
-        Files.createDirectories(data.resolve("member/snap"));
-        try (InputStream released = new GZIPInputStream(Files.newInputStream(snapshot))) {
-            byte[] withChecksum = released.readAllBytes();
-            Files.write(data.resolve("member/snap/db"), Arrays.copyOf(withChecksum, withChecksum.length - 32));
-        }
-        Files.createDirectories(data.resolve("member/wal"));
-        Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
-        fake = new FakePorts(data);
-    }
-
-    private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
-        Target target = new Target(
-                data,
-                new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
-                Samples.policy(Role.MEMBER, false));
-        Request request = new Request(
-                source,
-                SnapshotLocations.parseArgument(source),
-                until,
-                Optional.empty(),
-                replace,
-                acceptsLoss,
-                true,
-                TIMEOUT,
-                typedTimes);
-        try (Restore restore = new Restore(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
-            RestorePlan plan = restore.plan();
-            if (dryRun) {
-                plan.lines().forEach(fake::say);
-            } else {
-                restore.apply(plan);
-            }
-        }
-    }
-
-    /** Stores a copy of a released snapshot with this name and revision. */
-    private SnapshotId store(String group, String name, long revision) throws IOException {
-        Path store = directory.resolve("store");
-        fake.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
-        SnapshotId id = SnapshotId.parse(name).orElseThrow();
-        JsonObject released = JsonParser.parseString(Files.readString(Path.of(RELEASED + ".json")))
-                .getAsJsonObject();
-        Snapshot description = new Snapshot(
-                id,
-                id.at(),
-                revision,
-                released.get("size").getAsLong(),
-                released.get("sha256").getAsString(),
-                "3.7.4",
-                List.of());
-        Files.createDirectories(store.resolve(group + "/" + id.cluster()));
-        Files.writeString(store.resolve(group + "/" + id + ".json"), description.toJson());
-        Files.copy(Path.of(RELEASED + ".db.gz"), store.resolve(group + "/" + id + ".db.gz"));
-        return id;
-    }
-
-    private String inPlace() throws IOException {
-        return contentOf(data.resolve("member"));
-    }
-
-    private static String contentOf(Path member) throws IOException {
-        Path database = member.resolve("snap/db");
-        return Files.size(database) > 100 ? "old" : Files.readString(database).strip();
-    }
-
+/** What a restore chooses, refuses and changes in one run. */
+class RestoreTest extends RestoreFixture {
     private List<Path> setAside() throws IOException {
         try (Stream<Path> files = Files.list(data)) {
             return files.filter(file -> file.getFileName().toString().startsWith("member.old-"))
@@ -278,32 +147,6 @@ class RestoreTest {
     }
 
     @Test
-    void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {
-        fake.killedAfterTagging = true;
-        assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
-        assertEquals("old", inPlace());
-
-        fake.killedAfterTagging = false;
-        restore(snapshot.toString(), false);
-
-        assertEquals("restored", inPlace());
-        assertEquals(2, restored(), "the data was prepared again");
-    }
-
-    @Test
-    void anAcceptedLossDoesNotCoverLaterWritesEvenAfterAKill() throws Exception {
-        fake.oldRevision = OptionalLong.of(1);
-        fake.killedAfterSettingAside = true;
-        assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
-
-        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
-
-        assertTrue(String.valueOf(refused.getMessage()).contains("has accepted writes since then"), refused::toString);
-        assertEquals("old", inPlace());
-        assertFalse(fake.tag.startsWith("restoring"), fake.tag);
-    }
-
-    @Test
     void withSnapshotsOnlyATimeMeansTheLastOneBeforeIt() throws Exception {
         SnapshotId before = store("etcd", "c1/2026-01-01T000000Z", 8);
         store("etcd", "c1/2026-01-02T000000Z", 20);
@@ -333,59 +176,6 @@ class RestoreTest {
         assertRefused("cannot prove which revision", "latest");
     }
 
-    /** Returns the time that the first run has meant. The same words now mean a later snapshot. */
-    private Instant interruptARestoreOfARelativeTime() throws IOException {
-        Instant meant = store("etcd", "c1/2026-01-01T000000Z", 8).at().plusSeconds(60);
-        SnapshotId mistake = store("etcd", "c1/2026-01-01T000200Z", 9);
-        replace = true;
-        typedTimes = " --at 65 seconds ago";
-        until = Moment.at(meant);
-        assertThrows(Throwable.class, () -> restore("latest", false));
-        assertTrue(fake.tag.startsWith("replacing "), fake.tag);
-        fake.killedAfterTagging = false;
-        fake.losesAnswerOfTag = false;
-        until = Moment.at(mistake.at().plusSeconds(60));
-        return meant;
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRepeatedCommandKeepsItsDataAfterAKillOrALostAnswerOfAws(boolean killed) throws Exception {
-        fake.killedAfterTagging = killed;
-        fake.losesAnswerOfTag = !killed;
-        interruptARestoreOfARelativeTime();
-
-        restore("latest", false);
-
-        assertEquals("restored", inPlace());
-        assertEquals(1, restored(), "the data of the first run");
-    }
-
-    @Test
-    void aRelativeTimeDoesNotMoveIfTheTagHasNotArrived() throws Exception {
-        fake.losesAnswerOfTag = true;
-        Instant meant = interruptARestoreOfARelativeTime();
-        fake.tag = "c1";
-
-        Advice advice = assertThrows(AdvisedRefusal.class, () -> restore("latest", false))
-                .advice();
-
-        assertEquals(Moment.at(meant), advice.until());
-    }
-
-    @Test
-    void aStepOfTheClockDoesNotRepeatARestoreWhoseDataIsInPlace() throws Exception {
-        replace = true;
-        fake.unitRuns = false;
-        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
-        fake.unitRuns = true;
-        fake.stepClock(Duration.ofHours(1));
-
-        restore(snapshot.toString(), false);
-
-        assertEquals(1, restored());
-    }
-
     @Test
     void aCancelledRestorePutsTheDataBack() throws IOException {
         fake.othersConfirm = false;
@@ -395,34 +185,6 @@ class RestoreTest {
 
         assertTrue(String.valueOf(failed.getMessage()).contains("--replace"), failed::toString);
         assertEquals("old", inPlace());
-    }
-
-    @Test
-    void aRestoreThatAnotherNodeHasCompletedIsNotRepeated() throws Exception {
-        restore(snapshot.toString(), false);
-        // An interrupted restore leaves these files behind.
-        Files.createDirectories(data.resolve("restoring/data"));
-        Files.writeString(data.resolve("restoring/request"), snapshot.toString());
-
-        replace = true;
-        restore(snapshot.toString(), false);
-
-        assertEquals(1, restored(), "writes since then are kept");
-        assertFalse(Files.exists(data.resolve("restoring")));
-    }
-
-    @Test
-    void daysAfterAnInterruptedRestoreTheSameCommandRestoresAgain() throws Exception {
-        restore(snapshot.toString(), false);
-        Path left = Files.createDirectories(data.resolve("restoring/data"));
-        Files.writeString(data.resolve("restoring/request"), snapshot.toString());
-        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
-        replace = true;
-        fake.said = "";
-
-        restore(snapshot.toString(), true);
-
-        assertTrue(fake.said.startsWith("Data to restore: " + snapshot), fake.said);
     }
 
     private String failure(ExitCode code, String source, boolean dryRun) throws IOException {
@@ -635,49 +397,5 @@ class RestoreTest {
         String why = failure(ExitCode.CONFIGURATION, instance, true);
 
         assertTrue(why.startsWith(said), why);
-    }
-
-    @Test
-    void ifTheUnitOfEtcdIsStoppedTheTimeoutSaysToStartItAndToRunTheCommandAgain() throws Exception {
-        fake.unitRuns = false;
-
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
-
-        assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
-        assertTrue(String.valueOf(failed.getMessage()).contains("systemctl start etcd"), failed::toString);
-        fake.unitRuns = true;
-        restore("latest", false);
-        assertTrue(fake.tag.startsWith(FakePorts.RESTORED + " replaces "), fake.tag);
-        assertEquals(1, restored());
-    }
-
-    /** How often etcd's tool has restored something. */
-    private int restored() throws IOException {
-        Path commands = directory.resolve("restored");
-        return Files.exists(commands) ? Files.readAllLines(commands).size() : 0;
-    }
-
-    @Test
-    void aRestoreThatIsInterruptedAtAnyStepIsFinishedByTheNext() throws Exception {
-        boolean killed = true;
-        for (int call = 1; killed; call++) {
-            anOldMemberWhoseClusterHasLostItsQuorum();
-            replace = false;
-            int before = restored();
-            fake.callsLeft = call;
-            try {
-                restore("latest", false);
-                killed = false;
-                assertTrue(call > 1, "no run was interrupted");
-            } catch (FakePorts.Killed e) {
-                replace = fake.tag.startsWith(FakePorts.RESTORED);
-                restore("latest", false);
-            }
-            assertEquals("restored", inPlace(), "killed at call " + call);
-            assertTrue(fake.tag.startsWith(FakePorts.RESTORED + " replaces "), fake.tag);
-            if (replace) {
-                assertEquals(1, restored() - before, "writes since then are kept");
-            }
-        }
     }
 }

@@ -1,0 +1,169 @@
+package io.etcdaws.backup.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.restore.Advice;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the same command does after a restore was killed or has timed out. */
+class InterruptedRestoreTest extends RestoreFixture {
+    @Test
+    void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {
+        fake.killedAfterTagging = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
+        assertEquals("old", inPlace());
+
+        fake.killedAfterTagging = false;
+        restore(snapshot.toString(), false);
+
+        assertEquals("restored", inPlace());
+        assertEquals(2, restored(), "the data was prepared again");
+    }
+
+    @Test
+    void anAcceptedLossDoesNotCoverLaterWritesEvenAfterAKill() throws Exception {
+        fake.oldRevision = OptionalLong.of(1);
+        fake.killedAfterSettingAside = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
+
+        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+
+        assertTrue(String.valueOf(refused.getMessage()).contains("has accepted writes since then"), refused::toString);
+        assertEquals("old", inPlace());
+        assertFalse(fake.tag.startsWith("restoring"), fake.tag);
+    }
+    /** Returns the time that the first run has meant. The same words now mean a later snapshot. */
+    private Instant interruptARestoreOfARelativeTime() throws IOException {
+        Instant meant = store("etcd", "c1/2026-01-01T000000Z", 8).at().plusSeconds(60);
+        SnapshotId mistake = store("etcd", "c1/2026-01-01T000200Z", 9);
+        replace = true;
+        typedTimes = " --at 65 seconds ago";
+        until = Moment.at(meant);
+        assertThrows(Throwable.class, () -> restore("latest", false));
+        assertTrue(fake.tag.startsWith("replacing "), fake.tag);
+        fake.killedAfterTagging = false;
+        fake.losesAnswerOfTag = false;
+        until = Moment.at(mistake.at().plusSeconds(60));
+        return meant;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedCommandKeepsItsDataAfterAKillOrALostAnswerOfAws(boolean killed) throws Exception {
+        fake.killedAfterTagging = killed;
+        fake.losesAnswerOfTag = !killed;
+        interruptARestoreOfARelativeTime();
+
+        restore("latest", false);
+
+        assertEquals("restored", inPlace());
+        assertEquals(1, restored(), "the data of the first run");
+    }
+
+    @Test
+    void aRelativeTimeDoesNotMoveIfTheTagHasNotArrived() throws Exception {
+        fake.losesAnswerOfTag = true;
+        Instant meant = interruptARestoreOfARelativeTime();
+        fake.tag = "c1";
+
+        Advice advice = assertThrows(AdvisedRefusal.class, () -> restore("latest", false))
+                .advice();
+
+        assertEquals(Moment.at(meant), advice.until());
+    }
+
+    @Test
+    void aStepOfTheClockDoesNotRepeatARestoreWhoseDataIsInPlace() throws Exception {
+        replace = true;
+        fake.unitRuns = false;
+        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        fake.unitRuns = true;
+        fake.stepClock(Duration.ofHours(1));
+
+        restore(snapshot.toString(), false);
+
+        assertEquals(1, restored());
+    }
+
+    @Test
+    void aRestoreThatAnotherNodeHasCompletedIsNotRepeated() throws Exception {
+        restore(snapshot.toString(), false);
+        // An interrupted restore leaves these files behind.
+        Files.createDirectories(data.resolve("restoring/data"));
+        Files.writeString(data.resolve("restoring/request"), snapshot.toString());
+
+        replace = true;
+        restore(snapshot.toString(), false);
+
+        assertEquals(1, restored(), "writes since then are kept");
+        assertFalse(Files.exists(data.resolve("restoring")));
+    }
+
+    @Test
+    void daysAfterAnInterruptedRestoreTheSameCommandRestoresAgain() throws Exception {
+        restore(snapshot.toString(), false);
+        Path left = Files.createDirectories(data.resolve("restoring/data"));
+        Files.writeString(data.resolve("restoring/request"), snapshot.toString());
+        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        replace = true;
+        fake.said = "";
+
+        restore(snapshot.toString(), true);
+
+        assertTrue(fake.said.startsWith("Data to restore: " + snapshot), fake.said);
+    }
+
+    @Test
+    void ifTheUnitOfEtcdIsStoppedTheTimeoutSaysToStartItAndToRunTheCommandAgain() throws Exception {
+        fake.unitRuns = false;
+
+        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
+
+        assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
+        assertTrue(String.valueOf(failed.getMessage()).contains("systemctl start etcd"), failed::toString);
+        fake.unitRuns = true;
+        restore("latest", false);
+        assertTrue(fake.tag.startsWith(FakePorts.RESTORED + " replaces "), fake.tag);
+        assertEquals(1, restored());
+    }
+
+    @Test
+    void aRestoreThatIsInterruptedAtAnyStepIsFinishedByTheNext() throws Exception {
+        boolean killed = true;
+        for (int call = 1; killed; call++) {
+            anOldMemberWhoseClusterHasLostItsQuorum();
+            replace = false;
+            int before = restored();
+            fake.callsLeft = call;
+            try {
+                restore("latest", false);
+                killed = false;
+                assertTrue(call > 1, "no run was interrupted");
+            } catch (FakePorts.Killed e) {
+                replace = fake.tag.startsWith(FakePorts.RESTORED);
+                restore("latest", false);
+            }
+            assertEquals("restored", inPlace(), "killed at call " + call);
+            assertTrue(fake.tag.startsWith(FakePorts.RESTORED + " replaces "), fake.tag);
+            if (replace) {
+                assertEquals(1, restored() - before, "writes since then are kept");
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.etcdaws.backup.restore;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.Restore.Request;
+import io.etcdaws.backup.restore.Restore.Target;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdTool;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node to restore on, with etcd's tool, AWS and the other nodes replaced. */
+abstract class RestoreFixture {
+    /** Stands for etcdutl: every snapshot is restored as the same cluster. */
+    private static final String TOOL = """
+            #!/bin/sh
+            case "$2 $3" in
+              status*)
+                if grep -q zeroed "$3"; then printf 'panic: page 9: invalid type\\n\\ttx_check.go:30 +0xf2\\n'; exit 2; fi
+                echo '{"hash":1,"revision":7,"totalKey":1,"totalSize":20480}' ;;
+              "restore --help") echo "--bump-revision" ;;
+              restore*)
+                echo "$*" >>"${0%/*}/restored"
+                for argument; do case "$argument" in --data-dir=*) target=${argument#*=} ;; esac; done
+                mkdir -p "$target/member/wal" "$target/member/snap"
+                echo restored >"$target/member/snap/db"
+                cp "${0%/*}/log" "$target/member/wal/0000000000000000-0000000000000000.wal" ;;
+            esac
+            """;
+
+    private static final String RELEASED =
+            "src/test/resources/released/fb450a68/stored/snapshots/etcd-1/1e8aba2dfc0e331f/2026-12-26T055006Z";
+
+    /** Even, so that the last answer of {@link FakePorts} before the timeout lists both nodes. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(22);
+
+    @TempDir
+    Path directory = Path.of("unset");
+
+    boolean replace;
+    Moment until = Moment.LATEST;
+    String typedTimes = "";
+
+    /** No etcd runs on the other node, which may have data. */
+    boolean acceptsLoss = true;
+
+    Path data = Path.of("unset");
+    Path snapshot = Path.of("unset");
+    FakePorts fake = new FakePorts(Path.of("unset"));
+
+    @BeforeEach
+    void anOldMemberWhoseClusterHasLostItsQuorum() throws IOException {
+        Path tool = Files.writeString(directory.resolve("etcdutl"), TOOL);
+        Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
+        Files.write(directory.resolve("log"), Samples.writeAheadLog(0));
+        snapshot = Files.copy(
+                Path.of(RELEASED + ".db.gz"), directory.resolve("snapshot"), StandardCopyOption.REPLACE_EXISTING);
+        data = Files.createTempDirectory(directory, "data");
+        Files.createDirectories(data.resolve("member/snap"));
+        try (InputStream released = new GZIPInputStream(Files.newInputStream(snapshot))) {
+            byte[] withChecksum = released.readAllBytes();
+            Files.write(data.resolve("member/snap/db"), Arrays.copyOf(withChecksum, withChecksum.length - 32));
+        }
+        Files.createDirectories(data.resolve("member/wal"));
+        Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
+        fake = new FakePorts(data);
+    }
+
+    void restore(String source, boolean dryRun) throws CommandFailed, IOException {
+        Target target = new Target(
+                data,
+                new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
+                Samples.policy(Role.MEMBER, false));
+        Request request = new Request(
+                source,
+                SnapshotLocations.parseArgument(source),
+                until,
+                Optional.empty(),
+                replace,
+                acceptsLoss,
+                true,
+                TIMEOUT,
+                typedTimes);
+        try (Restore restore = new Restore(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
+            RestorePlan plan = restore.plan();
+            if (dryRun) {
+                plan.lines().forEach(fake::say);
+            } else {
+                restore.apply(plan);
+            }
+        }
+    }
+
+    /** Stores a copy of a released snapshot with this name and revision. */
+    SnapshotId store(String group, String name, long revision) throws IOException {
+        Path store = directory.resolve("store");
+        fake.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
+        SnapshotId id = SnapshotId.parse(name).orElseThrow();
+        JsonObject released = JsonParser.parseString(Files.readString(Path.of(RELEASED + ".json")))
+                .getAsJsonObject();
+        Snapshot description = new Snapshot(
+                id,
+                id.at(),
+                revision,
+                released.get("size").getAsLong(),
+                released.get("sha256").getAsString(),
+                "3.7.4",
+                List.of());
+        Files.createDirectories(store.resolve(group + "/" + id.cluster()));
+        Files.writeString(store.resolve(group + "/" + id + ".json"), description.toJson());
+        Files.copy(Path.of(RELEASED + ".db.gz"), store.resolve(group + "/" + id + ".db.gz"));
+        return id;
+    }
+
+    String inPlace() throws IOException {
+        return contentOf(data.resolve("member"));
+    }
+
+    static String contentOf(Path member) throws IOException {
+        Path database = member.resolve("snap/db");
+        return Files.size(database) > 100 ? "old" : Files.readString(database).strip();
+    }
+
+    /** How often etcd's tool has restored something. */
+    int restored() throws IOException {
+        Path commands = directory.resolve("restored");
+        return Files.exists(commands) ? Files.readAllLines(commands).size() : 0;
+    }
+}
