@@ -14,6 +14,7 @@ import java.util.Optional;
 public record ClusterVerdict(Level level, String state, String detail) {
     static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
+    private static final String UNREAD = "etcd answers, but this node cannot read its state";
     private static final String ASK_ANOTHER = ". Ask another node";
 
     public enum Level {
@@ -64,13 +65,15 @@ public record ClusterVerdict(Level level, String state, String detail) {
                 && !hasSilentMember
                 && seen.tag().filter(tag -> !tag.forming()).isEmpty()
                 && !seen.reachesNoOther()) {
-            return mayServeUnread(seen) ? unknown("etcd answers, but this node cannot read its state") : NO_CLUSTER;
+            return mayServeUnread(seen) ? unknown(UNREAD) : NO_CLUSTER;
         }
-        return seen.reachesNoOther()
-                        && seen.otherInstances()
-                                .anyMatch(it ->
-                                        seen.etcdOn(it).filter(PeerState::hangs).isEmpty())
-                ? new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER)
+        if (seen.reachesNoOther()
+                && seen.otherInstances()
+                        .anyMatch(it -> seen.etcdOn(it).filter(PeerState::hangs).isEmpty())) {
+            return new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER);
+        }
+        return mayServeUnread(seen)
+                ? new ClusterVerdict(Level.DOWN, "Unknown", UNREAD)
                 : new ClusterVerdict(Level.DOWN, "No working cluster found");
     }
 

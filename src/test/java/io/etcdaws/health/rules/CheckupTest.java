@@ -178,6 +178,20 @@ class CheckupTest {
         assertTrue(fixes.contains(helps) && !fixes.contains(cannotHelp), fixes);
     }
 
+    @ParameterizedTest
+    @CsvSource({"rejected", "unreadable"})
+    void aClusterThatThisNodeCannotReadIsNotCalledLost(String state) {
+        Scene scene =
+                Scene.running("a", "a " + state, "b " + state, "c not-serving").data("member 1 of c1");
+        String fixes =
+                checks(scene).stream().flatMap(it -> it.fix().stream()).toList().toString();
+
+        assertEquals(
+                "Unknown: etcd answers, but this node cannot read its state",
+                ClusterVerdict.of(scene.observation()).text());
+        assertFalse(fixes.contains("snapshot restore"), fixes);
+    }
+
     @Test
     void aGroupThatHasHadNoClusterIsNotToldToRestoreOrToSave() {
         newest = Optional.empty();
