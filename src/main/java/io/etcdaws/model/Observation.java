@@ -261,6 +261,7 @@ public record Observation(
     /** Whether the instance of a member can never run again, by the last answer of EC2. This is enough for advice, but not for a removal. */
     public boolean isGone(Member member) {
         return sightingOf(member)
+                .filter(it -> it.instance().isPresent() || !member.hasOnlyDnsNames())
                 .filter(it -> it.state().terminal() || (it.state() == InstanceState.NOT_FOUND && !it.inGroup()))
                 .isPresent();
     }

@@ -304,12 +304,27 @@ public final class Restoring {
         List<String> outside = voters.stream()
                 .filter(voter -> !Self.isHere(voter, observation))
                 .filter(voter -> observation.instanceOf(voter).isEmpty())
+                .filter(voter -> !waitsInGroup(voter, view.orElseThrow(), observation))
                 .filter(voter -> mayServe(
                         view.orElseThrow().stateOf(voter),
                         observation.sightings().get(voter.id())))
                 .map(Member::toString)
                 .toList();
         return outside.size() >= ClusterView.quorumOf(voters.size()) ? outside : List.of();
+    }
+
+    private static boolean waitsInGroup(Member voter, ClusterView view, Observation observation) {
+        List<Member> named = view.members().stream()
+                .filter(it -> observation.instanceOf(it).isEmpty())
+                .filter(Member::hasOnlyDnsNames)
+                .toList();
+        List<Instance> ofOthers = view.members().stream()
+                .flatMap(it -> observation.instanceOf(it).stream())
+                .toList();
+        return named.contains(voter)
+                && new WaitingMembers(
+                                view.id(), named.stream().map(view::stateOf).toList(), ofOthers::contains, observation)
+                        .isInGroup(view.stateOf(voter));
     }
 
     private static boolean mayServe(PeerState state, @Nullable Sighting sighting) {

@@ -29,6 +29,11 @@ public record Member(MemberId id, String name, List<PeerUrl> peerUrls, List<Stri
         return peerUrls.stream().map(PeerUrl::text).toList();
     }
 
+    /** Whether its peer URLs have only DNS names, which may lead to any instance. */
+    public boolean hasOnlyDnsNames() {
+        return peerUrls.stream().allMatch(url -> url.host().isName());
+    }
+
     public boolean isAt(Address address) {
         return peerUrls.stream().anyMatch(url -> url.host().equals(address));
     }

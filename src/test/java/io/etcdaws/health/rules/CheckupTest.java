@@ -193,6 +193,19 @@ class CheckupTest {
     }
 
     @Test
+    void aMemberIsNotGoneOnlyBecauseEc2DoesNotKnowItsDnsName() {
+        Scene scene = Scene.running("a", "a voter no-quorum", "b not-serving")
+                .data("member 1 of c1")
+                .member("8 other one.example")
+                .peer("one.example", "not-serving")
+                .sighting("8", "- not-found outside 1m 5");
+        String findings = checks(scene).toString();
+
+        assertTrue(findings.contains("bring back other: start etcd there"), findings);
+        assertFalse(findings.contains("for good"), findings);
+    }
+
+    @Test
     void aGroupThatHasHadNoClusterIsNotToldToRestoreOrToSave() {
         newest = Optional.empty();
         List<String> failing = failing(Scene.of("a").data("empty").nodes("a not-serving", "b not-serving"));

@@ -191,6 +191,22 @@ class RestoringTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "holds-data, holds-data, false",
+        "forming cluster c1, forming cluster c1, false",
+        "holds-data, not-serving, true",
+        "holds-data, forming cluster c1, true"
+    })
+    void membersWithDnsNamesAreOutsideUnlessAsManyWaitInTheGroup(String named, String onC, boolean outside) {
+        Scene scene = Scene.running("a", "a voter no-quorum", "b " + named, "c " + onC)
+                .members("a", "8 other one.example", "9 another two.example")
+                .peer("one.example", named)
+                .peer("two.example", named);
+
+        assertEquals(outside, refusal(scene, true).startsWith("old members that are not in the group"));
+    }
+
+    @ParameterizedTest
     @CsvSource({"serving leader, serving", "serving, silent"})
     void aNodeThatSeesQuorumCancelsARestoreThatDidNotSeeIt(String own, String other) {
         Scene scene = scene("b").members("a", "b").peer("a", own).peer("b", other);

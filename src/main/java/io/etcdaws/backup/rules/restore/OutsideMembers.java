@@ -1,6 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.WaitingMembers;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -85,23 +87,13 @@ public record OutsideMembers(
                                 && it.self().equals(member.self()));
     }
 
-    /** An etcd that waits for a quorum does not tell its id. It is in the group if as many wait there as answer like that under a DNS name. */
     private boolean waitsInGroup(PeerState state) {
-        long named = members.stream()
+        List<PeerState> underNames = members.stream()
                 .filter(it -> it.address().isName())
                 .flatMap(it -> answerOf(it).stream())
-                .filter(this::waits)
-                .count();
-        long inGroup = seen.group().instances().stream()
-                .filter(instance ->
-                        members.stream().noneMatch(it -> !it.address().isName() && it.isOn(instance)))
-                .flatMap(instance -> seen.etcdOn(instance).stream())
-                .filter(this::waits)
-                .count();
-        return waits(state) && named <= inGroup;
-    }
-
-    private boolean waits(PeerState state) {
-        return state instanceof PeerState.HoldsData it && it.cluster().equals(cluster);
+                .toList();
+        Predicate<Instance> hasOtherMember =
+                instance -> members.stream().anyMatch(it -> !it.address().isName() && it.isOn(instance));
+        return new WaitingMembers(cluster, underNames, hasOtherMember, seen).isInGroup(state);
     }
 }
