@@ -1,5 +1,6 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.Member;
@@ -47,10 +48,14 @@ public record ClusterView(
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** This view with a newer list of members. Those that it does not know yet count as not asked. */
-    public ClusterView withMembers(List<Member> newer) {
+    /** This view with a newer list of members. Those that serve at none of the addresses count as not asked. */
+    public ClusterView withMembers(List<Member> newer, Map<Address, PeerState> peers) {
         Map<MemberId, PeerState> known = newer.stream()
-                .collect(Collectors.toMap(Member::id, it -> states.getOrDefault(it.id(), PeerState.Silent.NOT_ASKED)));
+                .collect(Collectors.toMap(
+                        Member::id,
+                        it -> ClusterFinder.whereItServes(it.id(), id, peers)
+                                .map(peers::get)
+                                .orElse(PeerState.Silent.NOT_ASKED)));
         return new ClusterView(id, newer, leader, known, moved);
     }
 

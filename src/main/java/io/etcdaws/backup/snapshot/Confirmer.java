@@ -2,7 +2,6 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.membership.compare.Comparer;
-import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
@@ -14,12 +13,12 @@ import java.time.Duration;
 public interface Confirmer {
     Confirmation confirm(MemberSnapshot snapshot);
 
-    /** Asks the members that serve in this observation. It may be old, so the snapshot says who is still a member. */
+    /** Asks the members that serve. The observation may be old, so the snapshot says who is a member. */
     static Confirmer asking(Comparer comparer, Observation seen) {
         return snapshot -> SeenCluster.in(seen)
-                .map(cluster -> cluster.view().withMembers(snapshot.members()))
-                .filter(view -> view.id().equals(snapshot.cluster()) && ComparisonSchedule.hasPair(view))
-                .map(view -> comparer.untilMajority(seen, view, snapshot.from()))
+                .map(SeenCluster::view)
+                .filter(view -> view.id().equals(snapshot.cluster()))
+                .flatMap(view -> comparer.withPresentMembers(seen, view, snapshot.members(), snapshot.from()))
                 .map(comparison -> Confirmation.of(snapshot.from(), snapshot.revision(), comparison))
                 .orElse(Confirmation.ALONE);
     }

@@ -43,6 +43,7 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
 
     private static final String COMPACTED = "it has compacted its history meanwhile";
     private static final long SLOWEST_BYTES_PER_SECOND = 20_000_000;
+    private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
     private static final int ATTEMPTS = 3;
     private static final int WAITS_FOR_REVISION = 10;
     private static final Duration PAUSE = Duration.ofMillis(300);
@@ -73,8 +74,21 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(true);
     }
 
-    /** The same, but this member is asked first. */
-    public Comparison untilMajority(Observation seen, ClusterView view, MemberId first) {
+    /** The same for a newer list of members than the view's, and one member is asked first. Empty unless two voters serve. */
+    public Optional<Comparison> withPresentMembers(
+            Observation seen, ClusterView view, List<Member> members, MemberId first) {
+        Map<Address, PeerState> peers = new HashMap<>(seen.peers());
+        members.stream()
+                .filter(it -> it.voter() && view.find(it.id()).isEmpty())
+                .map(it -> it.peerUrls().get(0).host())
+                .forEach(address -> peers.put(
+                        address, EtcdException.await(client.probe(endpoints.apply(address), PROBE_DEADLINE))));
+        return Optional.of(view.withMembers(members, peers))
+                .filter(ComparisonSchedule::hasPair)
+                .map(present -> untilMajority(seen.with(peers), present, first));
+    }
+
+    private Comparison untilMajority(Observation seen, ClusterView view, MemberId first) {
         List<Member> order = ComparisonSchedule.order(seen, view).stream()
                 .sorted(Comparator.comparing(it -> !it.id().equals(first)))
                 .toList();
