@@ -48,7 +48,8 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
     }
 
     public LastSnapshot stoppingEtcd() {
-        return new LastSnapshot(possible, attempt, true);
+        return new LastSnapshot(
+                possible, attempt.filter(it -> stopsEtcd || it.failure().isPresent()), true);
     }
 
     /** Forgets the snapshot of a shutdown that was called off. */
@@ -59,7 +60,12 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
                 : this;
     }
 
-    public Optional<Attempt> attemptFor(Cause cause) {
+    /** The attempt that counts now. Once etcd must end, a snapshot after which it went on taking writes is not the last one. */
+    public Optional<Attempt> attemptFor(Cause cause, Observation seen) {
+        return attemptFor(cause).filter(it -> stopsEtcd || it.failure().isPresent() || !endsEtcd(seen));
+    }
+
+    private Optional<Attempt> attemptFor(Cause cause) {
         return attempt.filter(it -> it.cause() == cause);
     }
 
@@ -71,7 +77,7 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
                 .filter(notice ->
                         known.possible && notice.isCertain() && (canBeSaved(seen) || known.isReadFromDisk(seen)))
                 .flatMap(notice -> cause(notice, seen))
-                .filter(cause -> known.attemptFor(cause).stream().allMatch(last -> isRepeated(last, seen)));
+                .filter(cause -> known.attemptFor(cause, seen).stream().allMatch(last -> isRepeated(last, seen)));
     }
 
     /** Whether this node's etcd provides a snapshot of the group's cluster. A voter does so even without quorum. */

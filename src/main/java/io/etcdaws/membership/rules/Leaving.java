@@ -156,7 +156,7 @@ public final class Leaving {
     private Decision shutDown(FoundClusters found) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
         LastSnapshot snapshot = observation.continuity().lastSnapshot();
-        Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN);
+        Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN, observation);
         String stay = "; members and data stay as they are";
         if (!snapshot.possible()) {
             return allowTermination(why + stay + ". No snapshot is saved, because snapshot.location is not set");

@@ -62,6 +62,23 @@ class LastSnapshotTest {
     }
 
     @Test
+    void oneThatLeftEtcdRunningCountsOnlyUntilEtcdMustEnd() {
+        LastSnapshot saved =
+                LastSnapshot.NONE_YET.with(new LastSnapshot.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
+        Scene scene = Scene.of("a")
+                .settled()
+                .nodes("a leader, Warmed:Pending:Wait")
+                .data("member 1 of c1")
+                .notice(Kind.WARM_POOL)
+                .desired(0);
+        assertEquals(saved.attempt(), saved.attemptFor(Cause.SHUTDOWN, scene.observation()));
+
+        Observation tagged = scene.tag("c1").observation();
+        assertEquals(Optional.empty(), saved.attemptFor(Cause.SHUTDOWN, tagged));
+        assertEquals(Optional.empty(), saved.stoppingEtcd().attemptFor(Cause.SHUTDOWN, tagged));
+    }
+
+    @Test
     void isNeverSavedOfAReplacedCluster() {
         Scene scene = shutDown("a leader, Terminating:Wait", "none").tag("c2 replaces c1");
         assertEquals(Optional.empty(), LastSnapshot.due(scene.observation()));

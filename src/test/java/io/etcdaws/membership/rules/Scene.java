@@ -162,9 +162,11 @@ public final class Scene {
     /** {@code none}, or a cause, its age and optionally a failure, such as {@code shutdown 5s denied}. */
     private void lastSnapshot(String line) {
         String[] words = line.split(" ", 3);
+        boolean hasStoppedEtcd = words[0].equals("shutdown") && words.length == 2;
+        LastSnapshot begun = hasStoppedEtcd ? LastSnapshot.NONE_YET.stoppingEtcd() : LastSnapshot.NONE_YET;
         lastSnapshot = line.equals("none")
-                ? LastSnapshot.NONE_YET
-                : LastSnapshot.NONE_YET.with(new LastSnapshot.Attempt(
+                ? begun
+                : begun.with(new LastSnapshot.Attempt(
                         Lines.choice(LastSnapshot.Cause.class, words[0]),
                         Lines.ago(words[1]),
                         Stream.of(words).skip(2).findFirst()));
