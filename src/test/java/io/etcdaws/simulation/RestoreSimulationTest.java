@@ -109,6 +109,11 @@ final class RestoreSimulationTest {
         "75035806, the clock of the store jumps before an upload starts again",
         "75036848, the restored data is damaged before it first serves",
         "75033710, a node waits for a new root volume during a restore",
+        "76004926, the cluster accepts a write just before a restore of named data stops it",
+        "76006231, most members have DNS names and wait for a quorum in the group",
+        "76010186, a detached node with wrong values saves a snapshot after a new voter has joined",
+        "76011065, the newest snapshot is damaged and the one before leads further than the disk",
+        "76014401, the only snapshot is damaged and a disk has older data",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

@@ -67,12 +67,13 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
                 it.seen()));
         Optional<Candidate> next = others.isPresent()
                 ? others.get()
-                        .nextAfter(source.candidate())
-                        .map(it -> others.get()
-                                .replayInsteadOf(snapshot, it)
-                                .filter(until -> damaged)
-                                .map(until -> continued(it, until))
-                                .orElse(it))
+                        .nextAfter(
+                                source.candidate(),
+                                it -> others.get()
+                                        .replayInsteadOf(snapshot, it)
+                                        .filter(until -> damaged)
+                                        .map(until -> continued(it, until))
+                                        .orElse(it))
                 : damaged || source.changes().isEmpty() ? before(snapshot) : Optional.of(snapshot);
         return new Adviser(request, recorded, others)
                 .refusal(source.exitCodeOf(failure), FileErrors.describe(failure), next);

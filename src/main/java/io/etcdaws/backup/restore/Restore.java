@@ -348,7 +348,7 @@ public final class Restore implements Closeable {
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
         // The data and its notes stay if the tag fails, because AWS may have applied it.
-        ClusterId restored = data.begin(plan.directory(), request, plan.choice());
+        ClusterId restored = data.begin(plan, request);
         ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
         fencing.begin(restored, plan, seen);
         return restored;

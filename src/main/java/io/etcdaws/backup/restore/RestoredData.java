@@ -94,17 +94,18 @@ final class RestoredData {
      *
      * @return the new cluster's id
      */
-    ClusterId begin(Path prepared, Restore.Request request, DataChoice choice) throws IOException {
+    ClusterId begin(RestorePlan.Begin plan, Restore.Request request) throws IOException {
+        DataChoice choice = plan.choice();
         boolean goesBack = choice.criteria().goesBack();
         Path target = workFile("data");
         ScratchDirectory.deleteTree(target);
-        Files.move(prepared, target, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(plan.directory(), target, StandardCopyOption.ATOMIC_MOVE);
         Files.writeString(workFile(REQUEST), request.data());
         Files.writeString(workFile(TYPED), request.typed());
         Files.deleteIfExists(workFile(KEPT));
         Files.writeString(
                 workFile(LOST_AT),
-                choice.limitWhileLost().map(RevisionLimit::toString).orElse(""));
+                choice.limitWhileLost(plan.data()).map(RevisionLimit::toString).orElse(""));
         Files.writeString(workFile(GOES_BACK), goesBack || !request.until().isLatest() ? request.data() : "");
         return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
     }

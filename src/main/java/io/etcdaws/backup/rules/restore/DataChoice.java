@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -288,12 +289,12 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     }
 
     /**
-     * If the etcd that runs on this node gets beyond this limit, its cluster has served again. An accepted loss does not cover such writes.
-     * Only {@code --replace} does.
+     * If the etcd that runs on this node gets beyond this limit, its cluster has served again. It applies where there is no
+     * {@link #limit}: neither an accepted loss nor named data covers such writes. Only {@code --replace} does.
      */
-    public Optional<RevisionLimit> limitWhileLost() {
+    public Optional<RevisionLimit> limitWhileLost(Candidate chosen) {
         return known.candidates().stream()
-                .filter(it -> criteria.acceptsLoss() && !criteria.replace())
+                .filter(it -> !criteria.replace() && limit(chosen).isEmpty())
                 .filter(it -> it.kind() == Kind.RUNNING_MEMBER
                         && it.name().equals(seen.self().id().value()))
                 .findFirst()
@@ -307,7 +308,7 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         Stream<Candidate> live = known.candidates().stream()
                 .filter(it -> !it.isStored() && !criteria.isDeliberate())
                 .sorted(Comparator.comparing(it -> it.kind() == Kind.OUT_OF_REACH));
-        return Stream.concat(offered.stream(), live).reduce((best, other) -> isNewer(other, best) ? other : best);
+        return newestOf(Stream.concat(offered.stream(), live));
     }
 
     /** If there is no {@link #latest} data: why that may not be the whole truth. */
@@ -362,13 +363,30 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                 .findFirst();
     }
 
-    /** The data to offer if the chosen one proves to be damaged. */
-    public Optional<Candidate> nextAfter(Candidate damaged) {
+    /**
+     * The data to offer if the chosen one proves to be damaged.
+     *
+     * @param withChanges continues a snapshot with its recorded changes, which may lead beyond the data of the nodes
+     */
+    public Optional<Candidate> nextAfter(Candidate damaged, UnaryOperator<Candidate> withChanges) {
         Criteria next = new Criteria(false, criteria.until(), criteria.goesBack(), criteria.replace(), false);
         List<Candidate> older = known.without(damaged).candidates().stream()
                 .filter(it -> !criteria.named() || !isNewer(it, damaged))
                 .toList();
-        return new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen).latest();
+        DataChoice rest = new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen);
+        Stream<Candidate> lastResort = older.stream()
+                .filter(it -> !it.isStored()
+                        && !criteria.goesBack()
+                        && criteria.until().includes(it.version()));
+        return newestOf(Stream.concat(
+                        rest.latest().filter(it -> !it.isStored()).stream(),
+                        rest.latestSnapshot().map(withChanges).stream()))
+                .or(() -> newestOf(lastResort));
+    }
+
+    /** Of equal ones, the first. */
+    private Optional<Candidate> newestOf(Stream<Candidate> data) {
+        return data.reduce((best, other) -> isNewer(other, best) ? other : best);
     }
 
     /** Up to where the changes after an earlier snapshot stand in for a damaged one; empty if no changes are wanted. */

@@ -152,6 +152,15 @@ class DataChoiceTest {
     }
 
     @Test
+    void namedDataDoesNotGiveUpWritesAfterThePlan() {
+        Candidate given = snapshot(10).ofGroup("other");
+        withoutQuorum(1, 60);
+
+        assertEquals(Optional.empty(), choice().limit(given));
+        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limitWhileLost(given));
+    }
+
+    @Test
     void theAdviceIsNotOlderThanTheDataOfAnyNode() {
         Candidate snapshot = snapshot(10);
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
