@@ -52,14 +52,15 @@ public final class Operator {
         if (world.time.now() < Math.max(busyUntil, world.plan.quietAt()) + TO_REACT || !world.recovery.needsRestore()) {
             return;
         }
-        if (attempts++ > 0) {
-            terminateOldMembersOutside();
-        }
+
         List<SimulatedInstance> nodes =
                 world.aws.inGroup().filter(SimulatedInstance::runs).toList();
         Optional<InstanceId> begunOn =
                 world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
         if (!nodes.isEmpty()) {
+            if (attempts++ > 0) {
+                terminateOldMembersOutside();
+            }
             RestoreRun.latest(
                     world,
                     begunOn.flatMap(world.aws::machine)

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** What the clients' own record says about the keys of each moment. It looks at neither etcd nor the store. */
@@ -53,7 +54,7 @@ public final class ClientHistory {
                 .sorted(Comparator.comparingLong(Done::revision));
     }
 
-    /** The keys that cannot have had these values at the revision. A write without an answer may have any revision that no other write has. */
+    /** The keys that cannot have had these values at the revision. A write without an answer may have any revision that no surviving write has. */
     List<String> wrongKeys(ClusterId cluster, long revision, Map<String, String> values) {
         List<Done> done = of(cluster).filter(it -> it.revision <= revision).toList();
         Set<String> keys = new TreeSet<>(values.keySet());
@@ -68,14 +69,15 @@ public final class ClientHistory {
                     long since = last.or(() -> Optional.ofNullable(beginnings.get(cluster)))
                             .map(Done::revision)
                             .orElse(1L);
-                    boolean hasRoom = done.stream()
+                    BooleanSupplier hasRoom = () -> done.stream()
+                                    .filter(it -> done.stream().noneMatch(later -> reuses(later, it)))
                                     .mapToLong(Done::revision)
                                     .filter(it -> it > since)
                                     .distinct()
                                     .count()
                             < revision - since;
                     return !value.equals(last.map(it -> it.values.get(key)).orElse(""))
-                            && !(hasRoom
+                            && !(hasRoom.getAsBoolean()
                                     && writes.stream()
                                             .anyMatch(it -> it.receipt().isEmpty()
                                                     && it.cluster().equals(cluster)
