@@ -73,6 +73,8 @@ public enum Excuse {
     SHUTDOWN_CALLED_OFF,
     /** During the shutdown, the tag named a restore or another cluster. See "Shutdowns". */
     SHUTDOWN_OF_OTHER_CLUSTER,
+    /** AWS refused the tag, so etcd ran on, and its last writes are only on the disks of the warm pool. See "Shutdowns". */
+    WARM_POOL_WITHOUT_TAG,
     /** Instances were replaced before the new cluster had its tag. See "Forming and growing". */
     YOUNG_CLUSTER,
     /** Most first nodes of a cluster were gone, or had started with different lists. See "What needs an operator". */

@@ -3,6 +3,7 @@ package io.etcdaws.simulation.checker;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.Entry;
@@ -112,6 +113,9 @@ public record LifecycleInvariants(Simulation world) {
                     || world.excuses(
                             Excuse.UNKNOWN_DATA_DIRECTORY,
                             world.recovery.dataUnseen() && machine.bootedAt > acknowledgedAt)
+                    || world.excuses(
+                            Excuse.WARM_POOL_WITHOUT_TAG,
+                            machine.isWarm() && world.aws.tag.isEmpty() && world.plan.has(Step.Kind.TAG_REFUSED))
                     || world.excuses(
                             Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
                             world.aws.isTagged(tag -> !tag.names(written.state().cluster())
