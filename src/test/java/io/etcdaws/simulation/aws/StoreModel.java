@@ -12,8 +12,10 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -49,6 +51,7 @@ public final class StoreModel {
     /** When it last lost a file. */
     public long lostAt = VirtualTime.NEVER;
 
+    private final Map<String, Gate> uploaders = new HashMap<>();
     private final Simulation world;
 
     public StoreModel(Simulation world) {
@@ -155,7 +158,9 @@ public final class StoreModel {
                     gate.pass();
                     boolean isNew = files.putIfAbsent(name, content.toByteArray()) == null;
                     if (isNew) {
-                        if (files.containsKey(name.replace(".json", ".db.gz"))) {
+                        uploaders.put(name, gate);
+                        String data = name.replace(".json", ".db.gz");
+                        if (files.containsKey(data) && gate.equals(uploaders.get(data))) {
                             orphans.remove(name);
                         }
                         world.note("store", "has " + name);
