@@ -114,6 +114,7 @@ final class RestoreSimulationTest {
         "76010186, a detached node with wrong values saves a snapshot after a new voter has joined",
         "76011065, the newest snapshot is damaged and the one before leads further than the disk",
         "76014401, the only snapshot is damaged and a disk has older data",
+        "76034272, the newest snapshot is damaged and the one before has the same revision",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

@@ -16,12 +16,14 @@ public record ReplayBases(List<Candidate> snapshots) {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** The snapshot to begin with if this one cannot be used. */
+    /** The snapshot to begin with if this one cannot be used. It has the same revision if nothing was written between the two. */
     public Optional<Candidate> before(Candidate base) {
+        Comparator<Candidate> order = Comparator.<Candidate>comparingLong(
+                        it -> it.version().revision())
+                .thenComparing(Candidate::name);
         return ofCluster(base)
-                .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT
-                        && it.version().revision() < base.version().revision())
-                .max(Comparator.comparingLong(it -> it.version().revision()));
+                .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT && order.compare(it, base) < 0)
+                .max(order);
     }
 
     private Stream<Candidate> ofCluster(Candidate base) {
