@@ -9,6 +9,7 @@ import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ public final class LossCostsSeconds extends Invariant {
 
         boolean dueInBackup;
 
+        /** When the cluster and the store had last worked for long enough. */
+        long steadyAt;
+
         Kept(Write write, Entry entry, long at) {
             this.write = write;
             this.entry = entry;
@@ -53,6 +57,9 @@ public final class LossCostsSeconds extends Invariant {
     private final Simulation world;
     private final List<Kept> kept = new ArrayList<>();
     private final Map<Map<String, String>, Entry> entries = new HashMap<>();
+
+    /** By the cluster's directory in the store. */
+    private final Map<String, Long> firstSnapshotAt = new HashMap<>();
 
     public LossCostsSeconds(Simulation world) {
         this.world = world;
@@ -73,6 +80,13 @@ public final class LossCostsSeconds extends Invariant {
         return Optional.ofNullable(entries.get(write.values()));
     }
 
+    @Override
+    public void stored(String file) {
+        if (file.endsWith(".json")) {
+            firstSnapshotAt.putIfAbsent(Path.of(file).getName(1).toString(), world.time.now());
+        }
+    }
+
     /** Notes which writes the backup must have by now. */
     public void look() {
         if (world.aws.isTagged(tag -> tag.restore().isEmpty())) {
@@ -84,7 +98,10 @@ public final class LossCostsSeconds extends Invariant {
         if (world.plan.has(Plan.Option.RECORDING)
                 && Math.min(world.steadiness.ofCluster(), world.steadiness.ofStore()) >= RESUMED_AFTER
                 && world.survivingDisks().allMatch(it -> it.wrongValues == 0)) {
-            kept.forEach(it -> it.dueInBackup |= it.at <= world.time.now() - RECORDED_AFTER);
+            for (Kept one : kept) {
+                one.dueInBackup |= one.at <= world.time.now() - RECORDED_AFTER;
+                one.steadyAt = world.time.now();
+            }
         }
     }
 
@@ -124,11 +141,17 @@ public final class LossCostsSeconds extends Invariant {
         Map<String, byte[]> files = new HashMap<>(world.store.files);
         files.keySet().removeAll(world.store.orphans);
         Map<ClusterId, NavigableSet<Long>> restorable = new HashMap<>();
-        return it -> (it.dueInBackup && world.store.lostAt == VirtualTime.NEVER)
-                || restorable
+        return it -> restorable
                                 .computeIfAbsent(it.cluster(), cluster -> new StoredBackup(files, cluster).restorable())
                                 .ceiling(it.entry.state().keys().revision())
-                        != null;
+                        != null
+                || (it.dueInBackup && world.store.lostAt == VirtualTime.NEVER && !excusesLateRecording(it));
+    }
+
+    private boolean excusesLateRecording(Kept write) {
+        Long first = firstSnapshotAt.get(write.cluster().toString());
+        return world.excuses(
+                Excuse.FIRST_SNAPSHOT_TOO_RECENT, first != null && write.steadyAt - first < RECORDED_AFTER);
     }
 
     /** Checks the data that a restore puts in place. */
