@@ -8,6 +8,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -104,6 +105,10 @@ public final class Operator {
             world.startEtcdLater(machine);
         }
 
+        if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA && world.time.now() > world.plan.quietAt() + 120_000) {
+            world.leader().ifPresent(leader -> keepIfGivenUp(leader.disk.cluster));
+        }
+
         if (machine.restore != null) {
             return;
         }
@@ -113,6 +118,21 @@ public final class Operator {
                     "operator", "stops etcd on " + machine.id + ", moves its data away, and starts the program anew");
             machine.data = null;
             world.reboot(machine);
+        }
+    }
+
+    /** Follows the advice for a cluster that serves again: removes {@code --force-new-cluster}, and sets the tag. */
+    private void keepIfGivenUp(ClusterId serving) {
+        if (world.excuses(
+                Excuse.GIVEN_UP_CLUSTER_RETURNS, world.aws.isTagged(tag -> tag.forming() && tag.replaces(serving)))) {
+            world.note("operator", "keeps cluster " + serving);
+            world.aws.tag(serving.toString());
+            for (SimulatedInstance machine :
+                    world.aws.inGroup().filter(it -> it.givenUp.isPresent()).toList()) {
+                machine.givenUp = Optional.empty();
+                machine.periodic().forEach(world::stop);
+                world.restart(machine, 1_000);
+            }
         }
     }
 

@@ -91,6 +91,8 @@ public enum Excuse {
     DATA_OF_OTHER_CLUSTER,
     /** An operator gave up one of two clusters, and the other was stopped. See "What needs an operator". */
     ONE_OF_TWO_GIVEN_UP,
+    /** A cluster that an operator gave up served again before its replacement had formed. See "What needs an operator". */
+    GIVEN_UP_CLUSTER_RETURNS,
     /** A full database refused the lock for membership changes. See "Nodes and network". */
     FULL_DATABASE,
     /** EC2 did not know the instance, and the leader could not reach its member. See "What a node cannot know". */
