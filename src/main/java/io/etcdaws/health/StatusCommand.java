@@ -78,7 +78,10 @@ public final class StatusCommand implements Query {
 
     private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailed {
         try {
-            return cluster.glance(fromOutside);
+            // On a busy machine, a Java that has just started can spend the whole probe timeout on its first TLS
+            // handshakes. So an outage is reported only after a second look.
+            Observation first = cluster.glance(fromOutside);
+            return first.clusters().withQuorum().isPresent() ? first : cluster.glance(fromOutside);
         } catch (CommandFailed e) {
             boolean elsewhere = e.exitCode() == ExitCode.METADATA || (e.exitCode() == ExitCode.GROUP && !fromOutside);
             throw elsewhere

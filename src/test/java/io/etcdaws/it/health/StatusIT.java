@@ -8,6 +8,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.model.Pause;
 import java.io.IOException;
@@ -121,6 +122,27 @@ class StatusIT extends WholeProgramTest {
 
         group.nodes().forEach(node -> node.machine().periodic().enable());
         awaitPage(group.node(0), HEALTHY);
+    }
+
+    @Test
+    void aClusterThatMissesOnlyTheFirstProbeIsNotReportedAsDown() {
+        LabGroup group = groupOf(1).serving();
+        LabNode node = group.node(0).with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+        String verdict = node.run("status").stdout().lines().findFirst().orElseThrow();
+        assertTrue(verdict.startsWith("Serving"), verdict);
+        long before = scans(group);
+
+        node.machine().etcd().signal("STOP");
+        Running status = node.start("status");
+        Awaitility.await("the end of the first probe")
+                .until(() -> scans(group) >= before + 2 || !status.process().isAlive());
+        node.machine().etcd().signal("CONT");
+
+        assertShows(10, status.await(LabNode.LIMIT), verdict);
+    }
+
+    private static long scans(LabGroup group) {
+        return group.aws().requests().getOrDefault("DescribeAutoScalingGroups", 0L);
     }
 
     private static void awaitPage(LabNode node, String text) {
