@@ -8,6 +8,7 @@ import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.backup.rules.namespace.Setback;
 import io.etcdaws.backup.rules.undo.Escapes;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.CommandFailed;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -143,20 +145,24 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         return new CommandFailed(code, "stopped before the end: " + why.getMessage() + ". To go on, run: " + again());
     }
 
-    private Report result(List<ObjectKey> lost) {
+    private Report result(SortedMap<Setback, List<KubeObject>> lost) {
         NamespacePlan plan = difference.plan();
         JsonObject json = describe().json().getAsJsonObject();
-        json.add("didNotStay", Json.tree(forJson(lost)));
+        List<ObjectKey> keys = lost.values().stream()
+                .flatMap(List::stream)
+                .map(KubeObject::key)
+                .toList();
+        json.add("didNotStay", Json.tree(forJson(keys)));
         List<String> lines = new ArrayList<>();
         if (!lost.isEmpty()) {
-            lines.add("These were deleted or replaced again, or are too large for etcd:");
-            list(lost, lines);
+            lost.forEach((setback, objects) -> {
+                lines.add("These " + setback.description() + ":");
+                list(objects.stream().map(KubeObject::key).toList(), lines);
+            });
             return Report.of(lines, json)
                     .failing(
                             ExitCode.REFUSED,
-                            objects(lost)
-                                    + " did not stay. Restart kube-controller-manager, whose garbage collector remembers deleted owners. Then run: "
-                                    + again());
+                            objects(keys) + " did not stay. " + lost.firstKey().advice(again()));
         }
         lines.add("Brought back " + objects(plan.missing()) + ". All have stayed."
                 + (difference.changed().isEmpty()

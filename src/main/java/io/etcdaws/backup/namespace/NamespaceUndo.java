@@ -3,6 +3,7 @@ package io.etcdaws.backup.namespace;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
+import io.etcdaws.backup.rules.namespace.Setback;
 import io.etcdaws.backup.rules.namespace.WriteOrder;
 import io.etcdaws.backup.undo.Past;
 import io.etcdaws.backup.undo.Undo;
@@ -19,7 +20,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /** Writes the missing objects of a namespace, and checks that they stay. */
@@ -50,22 +55,40 @@ public final class NamespaceUndo {
         this.undo = new Undo(etcd, progress);
     }
 
-    /** Returns the objects that have not stayed. */
-    public List<ObjectKey> apply() throws IOException, CommandFailed {
+    /** Returns the objects that have not stayed, by cause. */
+    public SortedMap<Setback, List<KubeObject>> apply() throws IOException, CommandFailed {
         awaitGarbageCollector();
-        write(plan.missing());
-        if (plan.missing().stream().anyMatch(it -> it.key().is(ObjectKey.NAMESPACES))) {
-            wakeControllers();
+        List<KubeObject> last = WriteOrder.fromNamespace(plan.missing());
+        List<KubeObject> first = without(plan.missing(), last);
+        write(first);
+        if (!last.isEmpty()) {
+            // Once the namespace exists, a controller replaces a deleted object faster than it can be written again.
+            progress.accept("checking that the objects stay, before the namespace comes back");
+            keep(without(plan.expected(), last));
+            write(last);
+            wakeControllers(
+                    Stream.concat(plan.existing().stream(), first.stream()).toList());
         }
         progress.accept("checking that the objects stay");
-        List<KubeObject> lost = watch();
-        for (int attempt = 1; attempt < ATTEMPTS && !lost.isEmpty(); attempt++) {
-            progress.accept(Describe.count(lost.size(), "object") + " did not stay, such as "
-                    + lost.get(0).key() + "; trying again");
-            write(lost);
-            lost = watch();
+        return keep(plan.expected());
+    }
+
+    private static List<KubeObject> without(List<KubeObject> objects, List<KubeObject> others) {
+        Set<KubeObject> excluded = Set.copyOf(others);
+        return objects.stream().filter(it -> !excluded.contains(it)).toList();
+    }
+
+    /** Writes deleted objects again. Returns those that are missing in the end. */
+    private SortedMap<Setback, List<KubeObject>> keep(List<KubeObject> objects) throws IOException, CommandFailed {
+        SortedMap<Setback, List<KubeObject>> lost = watch(objects);
+        for (int attempt = 1; attempt < ATTEMPTS && lost.containsKey(Setback.DELETED); attempt++) {
+            List<KubeObject> deleted = lost.getOrDefault(Setback.DELETED, List.of());
+            progress.accept(Describe.count(deleted.size(), "object") + " did not stay, such as "
+                    + deleted.get(0).key() + "; trying again");
+            write(deleted);
+            lost = watch(objects);
         }
-        return lost.stream().map(KubeObject::key).toList();
+        return lost;
     }
 
     private void awaitGarbageCollector() {
@@ -93,9 +116,9 @@ public final class NamespaceUndo {
         }
     }
 
-    /** Controllers may have given up on the objects of an interrupted run, because the namespace was missing. Any write makes them try again. */
-    private void wakeControllers() throws IOException {
-        read(plan.existing(), change -> {
+    /** Controllers may have given up on the objects while the namespace was missing. Any write makes them try again. */
+    private void wakeControllers(List<KubeObject> objects) throws IOException {
+        read(objects, change -> {
             if (change.lease() == 0) {
                 undo.add(new KeySpace.Write(change.key(), change.revision(), Optional.of(change.value())));
             }
@@ -104,22 +127,25 @@ public final class NamespaceUndo {
     }
 
     /** Returns the objects that are lost, once their number has stopped growing. */
-    private List<KubeObject> watch() throws IOException {
-        List<KubeObject> lost = List.of();
+    private SortedMap<Setback, List<KubeObject>> watch(List<KubeObject> objects) throws IOException {
+        SortedMap<Setback, List<KubeObject>> lost = new TreeMap<>();
         int before;
         do {
-            before = lost.size();
+            before = count(lost);
             sleep.accept(WATCH);
-            lost = findLost();
-        } while (lost.size() > before);
+            lost = findLost(objects);
+        } while (count(lost) > before);
         return lost;
     }
 
-    private List<KubeObject> findLost() throws IOException {
-        List<KubeObject> expected = plan.expected();
+    private static int count(Map<Setback, List<KubeObject>> lost) {
+        return lost.values().stream().mapToInt(List::size).sum();
+    }
+
+    private SortedMap<Setback, List<KubeObject>> findLost(List<KubeObject> objects) throws IOException {
         Map<ObjectKey, KubeObject> now = new HashMap<>();
-        read(expected, change -> ObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
-        return expected.stream().filter(it -> !it.livesIn(now)).toList();
+        read(objects, change -> ObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
+        return Setback.find(objects, now, Set.copyOf(undo.tooLarge().first()));
     }
 
     /** Reads the namespace's present objects of the same kinds as these. */

@@ -38,6 +38,7 @@ class NamespaceUndoTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final String OWN = "namespaces/shop";
     private static final String MARK = ",'deletionTimestamp':'now'";
+    private static final String NEW_OBJECT = "{\"metadata\":{\"uid\":\"new\"}}";
 
     private final FakeKeys etcd = new FakeKeys();
     private final Scratch scratch;
@@ -80,8 +81,12 @@ class NamespaceUndoTest {
                 SHOP, Optional.empty(), new Past.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
     }
 
-    private List<ObjectKey> undo(Runnable controllers) throws IOException, CommandFailed {
-        return new NamespaceUndo(find(), etcd, line -> {}, time -> controllers.run()).apply();
+    /** Returns the objects that did not stay, each with its cause. */
+    private List<String> undo(Runnable controllers) throws IOException, CommandFailed {
+        return new NamespaceUndo(find(), etcd, line -> {}, time -> controllers.run())
+                .apply().entrySet().stream()
+                        .flatMap(lost -> lost.getValue().stream().map(it -> it.key() + " " + lost.getKey()))
+                        .toList();
     }
 
     @Test
@@ -102,6 +107,7 @@ class NamespaceUndoTest {
                 etcd.changes.stream()
                         .skip(before)
                         .map(it -> it.key().utf8String().replaceAll(".*/", ""))
+                        .distinct()
                         .collect(Collectors.joining(" ")));
     }
 
@@ -162,7 +168,7 @@ class NamespaceUndoTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, []", "100, [configmaps/a]"})
+    @CsvSource({"2, []", "100, [configmaps/a DELETED]"})
     void writesAnObjectAgainAndNamesItIfItNeverStays(int deletions, String lost) throws Exception {
         put("configmaps/shop/a", "", "");
         deleteNamespace();
@@ -177,6 +183,80 @@ class NamespaceUndoTest {
                             }
                         })
                         .toString());
+    }
+
+    @Test
+    void repairsADeletedObjectBeforeItsControllerCanReplaceIt() throws Exception {
+        put("deployments/shop/web", "", "");
+        putOwned("replicasets/shop/set", "Deployment", "web");
+        Map<String, String> expected = etcd.values();
+        deleteNamespace();
+        String set = "/registry/replicasets/shop/set";
+        AtomicInteger deletions = new AtomicInteger(2);
+
+        assertEquals(List.of(), undo(() -> {
+            if (etcd.values().containsKey(set) && deletions.getAndDecrement() > 0) {
+                etcd.delete(set);
+            }
+            if (etcd.values().containsKey("/registry/" + OWN) && !etcd.values().containsKey(set)) {
+                etcd.put(set, NEW_OBJECT);
+            }
+        }));
+
+        assertTrue(deletions.get() <= 0);
+        assertEquals(expected, etcd.values());
+    }
+
+    @Test
+    void wakesTheControllersOfObjectsThatCameBeforeTheNamespace() throws Exception {
+        put("deployments/shop/web", "", "");
+        deleteNamespace();
+        int before = etcd.changes.size();
+
+        assertEquals(List.of(), undo(() -> {}));
+
+        assertEquals(
+                List.of("/registry/deployments/shop/web", "/registry/" + OWN, "/registry/deployments/shop/web"),
+                etcd.changes.stream()
+                        .skip(before)
+                        .map(it -> it.key().utf8String())
+                        .toList());
+    }
+
+    @Test
+    void keepsAndNamesTheReplacementOfAnObject() throws Exception {
+        put("secrets/shop/password", "", "");
+        deleteNamespace();
+        String key = "/registry/secrets/shop/password";
+
+        assertEquals(List.of("secrets/password REPLACED"), undo(() -> {
+            if (etcd.values().containsKey("/registry/" + OWN)) {
+                etcd.put(key, NEW_OBJECT);
+            }
+        }));
+
+        assertEquals(NEW_OBJECT, etcd.values().get(key));
+    }
+
+    @Test
+    void doesNotBlameTheGarbageCollectorIfEtcdRefusesTheSize() throws Exception {
+        deleteNamespace();
+        etcd.mostOperations = 0;
+
+        assertEquals(List.of("namespaces/shop TOO_LARGE"), undo(() -> {}));
+    }
+
+    @Test
+    void waitsForTheGarbageCollectorIfAnEncryptedObjectMayHaveOutlivedItsOwner() {
+        List<KubeObject> secrets = new ArrayList<>();
+        Map<ObjectKey, CollectorBacklog.Removal> removals = new HashMap<>();
+        for (int revision = 1; revision <= 1001; revision++) {
+            ObjectKey key = new ObjectKey("secrets", "shop", "s" + revision);
+            secrets.add(new KubeObject(key, 2, "", KubeObject.Life.ACTIVE, List.of(), List.of()));
+            removals.put(key, new CollectorBacklog.Removal(revision, Instant.ofEpochSecond(100)));
+        }
+
+        assertEquals(Instant.ofEpochSecond(128), CollectorBacklog.end(secrets, removals));
     }
 
     @Test
@@ -206,9 +286,8 @@ class NamespaceUndoTest {
         put("configmaps/shop/a", "", "");
         deleteNamespace();
 
-        CommandFailed refusal = assertThrows(
-                CommandFailed.class,
-                () -> undo(() -> etcd.put("/registry/" + OWN, "{\"metadata\":{\"uid\":\"new\"}}")));
+        CommandFailed refusal =
+                assertThrows(CommandFailed.class, () -> undo(() -> etcd.put("/registry/" + OWN, NEW_OBJECT)));
 
         assertTrue(String.valueOf(refusal.getMessage()).contains("created anew"));
         assertEquals(1, etcd.values().size());

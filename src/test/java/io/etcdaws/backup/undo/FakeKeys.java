@@ -25,7 +25,7 @@ public final class FakeKeys implements KeySpace {
     public final List<KeyChange> changes = new ArrayList<>();
     public long compacted;
     Executable beforeWatch = () -> {};
-    int mostOperations = 128;
+    public int mostOperations = 128;
     public int transactionsUntilFailure = Integer.MAX_VALUE;
 
     private final Map<ByteString, KeyChange> present = new HashMap<>();

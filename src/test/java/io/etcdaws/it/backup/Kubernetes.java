@@ -81,12 +81,12 @@ final class Kubernetes {
                 .build();
     }
 
-    void startControllers() throws IOException {
+    Processes.Running startControllers() throws IOException {
         Files.writeString(test.directory.resolve("kubeconfig"), """
     {"current-context": "lab", "contexts": [{"name": "lab", "context": {"cluster": "lab", "user": "lab"}}],
       "clusters": [{"name": "lab", "cluster": {"server": "%s", "certificate-authority": "ca.pem"}}],
       "users": [{"name": "lab", "user": {"token": "secret"}}]}""".formatted(url));
-        start(
+        return start(
                 "kube-controller-manager",
                 "api/v1/namespaces/default/serviceaccounts/default",
                 Tools.required("KUBE_CONTROLLER_MANAGER"),
@@ -98,7 +98,7 @@ final class Kubernetes {
                 "--service-account-private-key-file=node.key");
     }
 
-    private void start(String name, String pathWhenReady, String... command) {
+    private Processes.Running start(String name, String pathWhenReady, String... command) {
         Processes.Running server = Processes.start(test.directory, name, Map.of(), List.of(command));
         test.programs.add(server);
         Awaitility.await(name)
@@ -106,6 +106,7 @@ final class Kubernetes {
                 .ignoreExceptions()
                 .failFast(() -> !server.process().isAlive())
                 .until(() -> has(pathWhenReady));
+        return server;
     }
 
     boolean has(String path) {

@@ -136,11 +136,15 @@ class NamespaceIT extends RecordingTest {
 
     private Kubernetes kubernetes(LabGroup group) throws Exception {
         Kubernetes api = new Kubernetes(this, group, group.node(0));
+        defineWidgets(api);
+        api.startControllers();
+        return api;
+    }
+
+    private static void defineWidgets(Kubernetes api) {
         api.call("POST", "apis/apiextensions.k8s.io/v1/customresourcedefinitions", """
     {'metadata':{'name':'widgets.example.com'},'spec':{'group':'example.com','scope':'Namespaced','names':{'plural':'widgets','kind':'Widget'},
       'versions':[{'name':'v1','served':true,'storage':true,'schema':{'openAPIV3Schema':{'type':'object'}}}]}}""");
-        api.startControllers();
-        return api;
     }
 
     private static void addApplication(Space space) {
@@ -227,6 +231,46 @@ class NamespaceIT extends RecordingTest {
                     run(node, "history " + keys).succeeded(),
                     "run: etcd-aws undo --namespace shop --revision " + before + " --dry-run\n");
         }
+    }
+
+    @Test
+    void bringsBackAReplicaSetThatItsControllerWouldReplace() throws Exception {
+        Recorded cluster = recorded();
+        LabNode node = cluster.group().node(0);
+        Kubernetes api = new Kubernetes(this, cluster.group(), node);
+        defineWidgets(api);
+        Processes.Running controllers = api.startControllers();
+        Space shop = new Space(api, "shop");
+        shop.create();
+        addApplication(shop);
+        String set =
+                shop.path("ReplicaSet") + "/" + metadata(shop.list("ReplicaSet").get(0), "name");
+        Set<String> objects = shop.identities();
+        long before = shop.beginDeletion();
+        shop.awaitGone();
+
+        // The test deletes the replica set once more, as a garbage collector with a backlog does.
+        Processes.Running undo = node.start("undo", "--namespace", "shop", "--yes");
+        await("the replica set", () -> api.has(set));
+        api.call("DELETE", set, "");
+
+        assertSays(undo.await(Duration.ofMinutes(2)).succeeded(), "All have stayed.");
+        shop.assertHas(objects);
+        awaitApplication(shop);
+
+        // In a namespace that exists, nothing holds the controller back.
+        api.call("DELETE", shop.path("Deployment") + "/web", "");
+        await("the end of the pods", () -> shop.list("Pod").isEmpty());
+        Processes.Result replaced = run(node, "undo --namespace shop --yes --revision " + before);
+
+        assertEnds(7, "stop kube-controller-manager", replaced);
+        assertSays(replaced.stdout(), "These were replaced by new objects of the same name:\n  replicasets/web-");
+        kill(controllers);
+        api.call("DELETE", set, "");
+        followAdvice(node, replaced).succeeded();
+        api.startControllers();
+        shop.assertHas(objects);
+        awaitApplication(shop);
     }
 
     @Test

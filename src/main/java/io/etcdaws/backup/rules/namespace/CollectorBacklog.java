@@ -22,14 +22,23 @@ public final class CollectorBacklog {
 
     public static Instant end(List<KubeObject> objects, Map<ObjectKey, Removal> removals) {
         Ownership ownership = new Ownership(objects);
+        long first =
+                removals.values().stream().mapToLong(Removal::revision).min().orElse(0);
         List<Instant> queued = new ArrayList<>();
         for (KubeObject object : objects) {
             Removal own = removals.get(object.key());
-            for (ObjectKey owner : ownership.ownersOf(object)) {
-                Removal ofOwner = removals.get(owner);
-                if (own != null && ofOwner != null && ofOwner.revision <= own.revision) {
-                    queued.add(ofOwner.at);
-                }
+            if (own == null) {
+                continue;
+            }
+            // Any object that went earlier may be the owner of an encrypted one.
+            boolean mayHaveOutlivedOwner = object.isReadable()
+                    ? ownership.ownersOf(object).stream()
+                            .map(removals::get)
+                            .anyMatch(ofOwner -> ofOwner != null && ofOwner.revision <= own.revision)
+                    : first < own.revision;
+            if (mayHaveOutlivedOwner) {
+                // If the collector has deleted the object itself, it was busy with it until then.
+                queued.add(own.at);
             }
         }
         queued.sort(Comparator.naturalOrder());

@@ -19,6 +19,14 @@ import java.util.Map;
 public final class WriteOrder {
     private WriteOrder() {}
 
+    /** Returns the namespace, if it is among the objects, and what must follow it. All others must have stayed before these are written. */
+    public static List<KubeObject> fromNamespace(List<KubeObject> objects) {
+        return waves(objects).stream()
+                .dropWhile(wave -> wave.stream().noneMatch(it -> it.key().is(ObjectKey.NAMESPACES)))
+                .flatMap(List::stream)
+                .toList();
+    }
+
     /** The controllers should have seen each wave before the next one is written. */
     public static List<List<KubeObject>> waves(List<KubeObject> objects) {
         Ownership ownership = new Ownership(objects);

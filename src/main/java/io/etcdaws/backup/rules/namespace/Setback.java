@@ -1,0 +1,57 @@
+package io.etcdaws.backup.rules.namespace;
+
+import io.etcdaws.backup.rules.undo.Key;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Why an object is missing although an undo has tried to write it. Advice is given in this order, because the collector deletes
+ * what a missing object owns.
+ */
+public enum Setback {
+    REPLACED(
+            "were replaced by new objects of the same name",
+            "The new objects may serve as well. To get the old ones instead, stop kube-controller-manager and any other controller that"
+                    + " creates them, and delete the new objects. Start the controllers only after you have run"),
+    TOO_LARGE("are too large for etcd", "Raise etcd's --max-request-bytes. Then run"),
+    DELETED(
+            "were deleted again",
+            "Restart kube-controller-manager, whose garbage collector remembers deleted owners. Then run");
+
+    private final String description;
+    private final String advice;
+
+    Setback(String description, String advice) {
+        this.description = description;
+        this.advice = advice;
+    }
+
+    /** Returns the objects that are not among the present ones, by cause. */
+    public static SortedMap<Setback, List<KubeObject>> find(
+            List<KubeObject> objects, Map<ObjectKey, KubeObject> now, Set<Key> tooLarge) {
+        return objects.stream()
+                .filter(it -> !it.livesIn(now))
+                .collect(Collectors.groupingBy(it -> of(it, now, tooLarge), TreeMap::new, Collectors.toList()));
+    }
+
+    private static Setback of(KubeObject object, Map<ObjectKey, KubeObject> now, Set<Key> tooLarge) {
+        KubeObject present = now.get(object.key());
+        if (present != null && !object.mayBe(present)) {
+            return REPLACED;
+        }
+        return tooLarge.contains(object.key().key()) ? TOO_LARGE : DELETED;
+    }
+
+    /** Continues a sentence that begins with "These". */
+    public String description() {
+        return description;
+    }
+
+    /** Says what to do before the command is repeated. */
+    public String advice(String command) {
+        return advice + ": " + command;
+    }
+}
