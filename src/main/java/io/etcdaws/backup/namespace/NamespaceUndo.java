@@ -81,8 +81,14 @@ public final class NamespaceUndo {
     /** Writes deleted objects again. Returns those that are missing in the end. */
     private SortedMap<Setback, List<KubeObject>> keep(List<KubeObject> objects) throws IOException, CommandFailed {
         SortedMap<Setback, List<KubeObject>> lost = watch(objects);
-        for (int attempt = 1; attempt < ATTEMPTS && lost.containsKey(Setback.DELETED); attempt++) {
-            List<KubeObject> deleted = lost.getOrDefault(Setback.DELETED, List.of());
+        for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+            List<KubeObject> deleted = lost.entrySet().stream()
+                    .filter(it -> it.getKey().isWorthRetrying())
+                    .flatMap(it -> it.getValue().stream())
+                    .toList();
+            if (deleted.isEmpty()) {
+                break;
+            }
             progress.accept(Describe.count(deleted.size(), "object") + " did not stay, such as "
                     + deleted.get(0).key() + "; trying again");
             write(deleted);

@@ -239,6 +239,18 @@ class NamespaceUndoTest {
     }
 
     @Test
+    void doesNotBlameTheGarbageCollectorIfAFinalizerHoldsADeletedObject() throws Exception {
+        put("configmaps/shop/a", "", "");
+        deleteNamespace();
+
+        assertEquals(List.of("configmaps/a TERMINATING"), undo(() -> {
+            if (etcd.values().containsKey("/registry/configmaps/shop/a")) {
+                put("configmaps/shop/a", MARK, "");
+            }
+        }));
+    }
+
+    @Test
     void doesNotBlameTheGarbageCollectorIfEtcdRefusesTheSize() throws Exception {
         deleteNamespace();
         etcd.mostOperations = 0;

@@ -9,6 +9,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -261,12 +262,19 @@ class NamespaceIT extends RecordingTest {
         // In a namespace that exists, nothing holds the controller back.
         api.call("DELETE", shop.path("Deployment") + "/web", "");
         await("the end of the pods", () -> shop.list("Pod").isEmpty());
-        Processes.Result replaced = run(node, "undo --namespace shop --yes --revision " + before);
+        Processes.Running late = node.start("undo", "--namespace", "shop", "--yes", "--revision", "" + before);
+        await("the check", () -> Files.readString(late.stdout()).contains("checking that the objects stay"));
+        api.send("DELETE", set, "");
+        Processes.Result replaced = late.await(Duration.ofMinutes(2));
 
         assertEnds(7, "stop kube-controller-manager", replaced);
         assertSays(replaced.stdout(), "These were replaced by new objects of the same name:\n  replicasets/web-");
+        // A new volume claim has such a finalizer.
+        api.call("PATCH", set, "{'metadata':{'finalizers':['example.com/hold']}}");
         kill(controllers);
         api.call("DELETE", set, "");
+        assertSays(followAdvice(node, replaced).stdout(), "remove their finalizers");
+        api.call("PATCH", set, "{'metadata':{'finalizers':null}}");
         followAdvice(node, replaced).succeeded();
         api.startControllers();
         shop.assertHas(objects);

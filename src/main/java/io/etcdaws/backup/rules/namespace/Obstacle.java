@@ -13,7 +13,9 @@ public enum Obstacle {
             true,
             "another service has taken their address or node port. Delete that service first, or create these anew from their manifests"),
     NAME_TAKEN(true, "a new object has their name. Delete that object first"),
-    STILL_TERMINATING(true, "their deletion is still running. Wait until it has ended");
+    STILL_TERMINATING(
+            true,
+            "their deletion is still running. Wait until it has ended. If their controllers are stopped, remove their finalizers");
 
     private final boolean needsOperator;
     private final String explanation;

@@ -14,9 +14,13 @@ import java.util.stream.Collectors;
 public enum Setback {
     REPLACED(
             "were replaced by new objects of the same name",
-            "The new objects may serve as well. To get the old ones instead, stop kube-controller-manager and any other controller that"
-                    + " creates them, and delete the new objects. Start the controllers only after you have run"),
+            "A new volume claim or secret does not have the old data. To get the old objects, stop kube-controller-manager and any"
+                    + " other controller that creates them. Delete the new objects, and remove their finalizers. Start the controllers only"
+                    + " after you have run"),
     TOO_LARGE("are too large for etcd", "Raise etcd's --max-request-bytes. Then run"),
+    TERMINATING(
+            "are being deleted again",
+            "Wait until they are gone. If they stay, look at the controllers of their finalizers. Then run"),
     DELETED(
             "were deleted again",
             "Restart kube-controller-manager, whose garbage collector remembers deleted owners. Then run");
@@ -39,10 +43,15 @@ public enum Setback {
 
     private static Setback of(KubeObject object, Map<ObjectKey, KubeObject> now, Set<Key> tooLarge) {
         KubeObject present = now.get(object.key());
-        if (present != null && !object.mayBe(present)) {
-            return REPLACED;
+        if (present != null) {
+            return object.mayBe(present) ? TERMINATING : REPLACED;
         }
         return tooLarge.contains(object.key().key()) ? TOO_LARGE : DELETED;
+    }
+
+    /** Whether a later write of the object can succeed without an operator. */
+    public boolean isWorthRetrying() {
+        return this == TERMINATING || this == DELETED;
     }
 
     /** Continues a sentence that begins with "These". */
