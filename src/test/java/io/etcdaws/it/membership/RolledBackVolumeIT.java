@@ -12,8 +12,10 @@ import io.etcdaws.it.WholeProgramTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.Test;
 /** A data volume is put back from an earlier snapshot of it. The root volume, with the peers file, stays. */
 class RolledBackVolumeIT extends WholeProgramTest {
     private static final int WRITES = 10;
+
+    /** What a node with a rolled-back volume tells the operator. */
+    private record Advice(LabNode node, long lastEntry, String command) {}
 
     @Test
     void aRolledBackMemberDoesNotVoteForOneThatLacksWrites() {
@@ -42,20 +47,27 @@ class RolledBackVolumeIT extends WholeProgramTest {
     }
 
     @Test
-    void theAdvisedStepAcceptsARollbackOfAllVolumes() {
+    void theAdvisedStepsAcceptARollbackOfAllVolumesToDifferentMoments() {
         LiveGroup live = live(groupOf(3), node -> {}).formed();
         live.withoutInvariants();
         List<LabNode> nodes = live.running();
-        nodes.get(0).etcdctl("put", "late/saved", "value").succeeded();
-        nodes.forEach(this::snapshotVolume);
+        for (LabNode node : nodes) {
+            node.etcdctl("put", "late/saved-by-" + node.id(), "value").succeeded();
+            snapshotVolume(node);
+        }
         writeAndLosePower(nodes);
         nodes.forEach(this::bootWithSnapshot);
-        List<String> commands =
-                nodes.stream().map(RolledBackVolumeIT::awaitAdvice).toList();
+        List<Advice> byEntry = nodes.stream()
+                .map(RolledBackVolumeIT::awaitAdvice)
+                .sorted(Comparator.comparingLong(Advice::lastEntry).reversed())
+                .toList();
 
-        commands.forEach(Processes::run);
+        Processes.run(byEntry.get(0).command());
+        Processes.run(byEntry.get(2).command());
+        assertEquals(nodes.size(), lateKeysOn(byEntry.get(0).node()));
+        Processes.run(byEntry.get(1).command());
 
-        nodes.forEach(node -> assertEquals(1, lateKeysOn(node)));
+        nodes.forEach(node -> assertEquals(nodes.size(), lateKeysOn(node)));
     }
 
     private void snapshotVolume(LabNode node) {
@@ -87,19 +99,19 @@ class RolledBackVolumeIT extends WholeProgramTest {
         nodes.forEach(node -> node.machine().powerOff());
     }
 
-    /** Waits until the start of etcd is held back, and returns the command that accepts the rollback. */
-    private static String awaitAdvice(LabNode node) {
+    /** Waits until the start of etcd is held back. */
+    private static Advice awaitAdvice(LabNode node) {
         Pattern held = Pattern.compile("waiting up to .* for the other members to have a quorum");
         Awaitility.await("--once").until(() -> ProgramLogs.messages(node).anyMatch(held.asPredicate()));
-        Pattern advice = Pattern.compile("on purpose, run on each node instead: (rm \\S+entry)");
-        return Awaitility.await("the advice")
+        Pattern advice = Pattern.compile("log ends at entry (\\d+).*when the cluster serves: (rm \\S+entry)");
+        MatchResult found = Awaitility.await("the advice")
                 .until(
                         () -> ProgramLogs.messages(node)
                                 .flatMap(line -> advice.matcher(line).results())
                                 .findFirst(),
                         Optional::isPresent)
-                .orElseThrow()
-                .group(1);
+                .orElseThrow();
+        return new Advice(node, Long.parseLong(found.group(1)), found.group(2));
     }
 
     private static long lateKeysOn(LabNode node) {
