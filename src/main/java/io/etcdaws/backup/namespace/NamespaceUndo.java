@@ -124,12 +124,14 @@ public final class NamespaceUndo {
 
     /** Controllers may have given up on the objects while the namespace was missing. Any write makes them try again. */
     private void wakeControllers(List<KubeObject> objects) throws IOException {
+        // A conflict here is an ordinary update, so it must not count as a taken key.
+        Undo rewrites = new Undo(etcd, line -> {});
         read(objects, change -> {
             if (change.lease() == 0) {
-                undo.add(new KeySpace.Write(change.key(), change.revision(), Optional.of(change.value())));
+                rewrites.add(new KeySpace.Write(change.key(), change.revision(), Optional.of(change.value())));
             }
         });
-        undo.flush();
+        rewrites.flush();
     }
 
     /** Returns the objects that are lost, once their number has stopped growing. */
@@ -151,7 +153,11 @@ public final class NamespaceUndo {
     private SortedMap<Setback, List<KubeObject>> findLost(List<KubeObject> objects) throws IOException {
         Map<ObjectKey, KubeObject> now = new HashMap<>();
         read(objects, change -> ObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
-        return Setback.find(objects, now, Set.copyOf(undo.tooLarge().first()));
+        return Setback.find(
+                objects,
+                now,
+                Set.copyOf(undo.changed().first()),
+                Set.copyOf(undo.tooLarge().first()));
     }
 
     /** Reads the namespace's present objects of the same kinds as these. */

@@ -239,6 +239,20 @@ class NamespaceUndoTest {
     }
 
     @Test
+    void doesNotTakeANewEncryptedSecretForTheOldOne() throws Exception {
+        put("deployments/shop/web", "", "");
+        String key = "/registry/secrets/shop/password";
+        etcd.put(key, "k8s:enc:aesgcm:v1:key:old");
+        deleteNamespace();
+
+        assertEquals(List.of("secrets/password REPLACED"), undo(() -> {
+            if (etcd.values().containsKey("/registry/deployments/shop/web")) {
+                etcd.put(key, "k8s:enc:aesgcm:v1:key:new");
+            }
+        }));
+    }
+
+    @Test
     void doesNotBlameTheGarbageCollectorIfAFinalizerHoldsADeletedObject() throws Exception {
         put("configmaps/shop/a", "", "");
         deleteNamespace();

@@ -1,14 +1,16 @@
 package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.backup.rules.undo.Key;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** Why an object is missing although an undo has tried to write it. Advice is given in this order, because the collector deletes
+/**
+ * Why an object is missing although an undo has tried to write it. Advice is given in this order, because the garbage collector deletes
  * what a missing object owns.
  */
 public enum Setback {
@@ -33,20 +35,33 @@ public enum Setback {
         this.advice = advice;
     }
 
-    /** Returns the objects that are not among the present ones, by cause. */
+    /**
+     * Returns the objects that are not among the present ones, by cause.
+     *
+     * @param taken the keys that existed when the undo tried to write them. Only this shows that an encrypted object is a new one
+     */
     public static SortedMap<Setback, List<KubeObject>> find(
-            List<KubeObject> objects, Map<ObjectKey, KubeObject> now, Set<Key> tooLarge) {
-        return objects.stream()
-                .filter(it -> !it.livesIn(now))
-                .collect(Collectors.groupingBy(it -> of(it, now, tooLarge), TreeMap::new, Collectors.toList()));
+            List<KubeObject> objects, Map<ObjectKey, KubeObject> now, Set<Key> taken, Set<Key> tooLarge) {
+        TreeMap<Setback, List<KubeObject>> lost = new TreeMap<>();
+        for (KubeObject object : objects) {
+            of(object, now, taken, tooLarge)
+                    .ifPresent(setback -> lost.computeIfAbsent(setback, any -> new ArrayList<>())
+                            .add(object));
+        }
+        return lost;
     }
 
-    private static Setback of(KubeObject object, Map<ObjectKey, KubeObject> now, Set<Key> tooLarge) {
+    private static Optional<Setback> of(
+            KubeObject object, Map<ObjectKey, KubeObject> now, Set<Key> taken, Set<Key> tooLarge) {
+        Key key = object.key().key();
         KubeObject present = now.get(object.key());
-        if (present != null) {
-            return object.mayBe(present) ? TERMINATING : REPLACED;
+        if (present == null) {
+            return Optional.of(tooLarge.contains(key) ? TOO_LARGE : DELETED);
         }
-        return tooLarge.contains(object.key().key()) ? TOO_LARGE : DELETED;
+        if (!object.mayBe(present) || (!object.isReadable() && taken.contains(key))) {
+            return Optional.of(REPLACED);
+        }
+        return present.isTerminating() ? Optional.of(TERMINATING) : Optional.empty();
     }
 
     /** Whether a later write of the object can succeed without an operator. */

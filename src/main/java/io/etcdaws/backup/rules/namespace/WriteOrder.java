@@ -19,7 +19,7 @@ import java.util.Map;
 public final class WriteOrder {
     private WriteOrder() {}
 
-    /** Returns the namespace, if it is among the objects, and what must follow it. All others must have stayed before these are written. */
+    /** Returns the namespace, if it is among the objects, and what must follow it. All others are checked and repaired before these are written. */
     public static List<KubeObject> fromNamespace(List<KubeObject> objects) {
         return waves(objects).stream()
                 .dropWhile(wave -> wave.stream().noneMatch(it -> it.key().is(ObjectKey.NAMESPACES)))
