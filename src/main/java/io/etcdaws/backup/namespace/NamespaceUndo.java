@@ -52,7 +52,7 @@ public final class NamespaceUndo {
         this.etcd = etcd;
         this.progress = progress;
         this.sleep = sleep;
-        this.undo = new Undo(etcd, progress);
+        this.undo = Undo.listingAllSkipped(etcd, progress);
     }
 
     /** Returns the objects that have not stayed, by cause. */

@@ -21,10 +21,15 @@ public final class Undo {
     /** Keys that were not written for one reason. */
     public static final class Skipped {
         private final List<Key> first = new ArrayList<>();
+        private final int mostListed;
         private long count;
 
+        private Skipped(int mostListed) {
+            this.mostListed = mostListed;
+        }
+
         private void add(KeySpace.Write write) {
-            if (++count <= MOST_LISTED) {
+            if (++count <= mostListed) {
                 first.add(Key.of(write.key().toArrayUnsafe()));
             }
         }
@@ -41,15 +46,26 @@ public final class Undo {
     private final KeySpace etcd;
     private final Consumer<String> progress;
     private final List<KeySpace.Write> batch = new ArrayList<>();
-    private final Skipped changed = new Skipped();
-    private final Skipped tooLarge = new Skipped();
+    private final Skipped changed;
+    private final Skipped tooLarge;
     private long batchBytes;
     private long written;
     private OptionalLong revisionBefore = OptionalLong.empty();
 
     public Undo(KeySpace etcd, Consumer<String> progress) {
+        this(etcd, progress, MOST_LISTED);
+    }
+
+    private Undo(KeySpace etcd, Consumer<String> progress, int mostListed) {
         this.etcd = etcd;
         this.progress = progress;
+        this.changed = new Skipped(mostListed);
+        this.tooLarge = new Skipped(mostListed);
+    }
+
+    /** Remembers every skipped key. This suits a caller that holds all keys in memory anyway. */
+    public static Undo listingAllSkipped(KeySpace etcd, Consumer<String> progress) {
+        return new Undo(etcd, progress, Integer.MAX_VALUE);
     }
 
     /** If it fails, the counts say how far it is known to have come. */

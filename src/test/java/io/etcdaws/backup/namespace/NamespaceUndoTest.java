@@ -253,6 +253,26 @@ class NamespaceUndoTest {
     }
 
     @Test
+    void noticesEachOfThousandsOfNewEncryptedSecrets() throws Exception {
+        put("deployments/shop/web", "", "");
+        List<String> keys = IntStream.range(0, 1200)
+                .mapToObj(it -> "/registry/secrets/shop/" + it)
+                .toList();
+        keys.forEach(key -> etcd.put(key, "k8s:enc:aesgcm:v1:key:old"));
+        deleteNamespace();
+
+        List<String> lost = undo(() -> {
+            if (etcd.values().containsKey("/registry/deployments/shop/web")) {
+                keys.forEach(key -> etcd.put(key, "k8s:enc:aesgcm:v1:key:new"));
+            }
+        });
+
+        assertEquals(
+                keys.size(),
+                lost.stream().filter(it -> it.endsWith(" REPLACED")).count());
+    }
+
+    @Test
     void doesNotBlameTheGarbageCollectorIfAFinalizerHoldsADeletedObject() throws Exception {
         put("configmaps/shop/a", "", "");
         deleteNamespace();
