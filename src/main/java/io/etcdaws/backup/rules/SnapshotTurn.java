@@ -18,7 +18,8 @@ import java.util.Optional;
  * Which node saves a snapshot, and when. One is due at each full interval, such as every full and half hour. A healthy follower
  * saves it, otherwise the leader. If it is missing after a tenth of the interval, the next node saves it, and so on.
  *
- * <p>This only avoids double work: if two nodes save at the same time, the store keeps one of the two.
+ * <p>This only avoids double work: if two nodes save at the same time, the store keeps one of the two. It keeps both if one
+ * node finds the other's data before its description has arrived.
  *
  * @param rank how many nodes come before this one
  * @param eligible whether this node has a member that can be asked for a snapshot, and whose data does not differ

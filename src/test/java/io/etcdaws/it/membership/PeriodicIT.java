@@ -15,6 +15,7 @@ import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.it.SharedGroupTest;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.sandbox.aws.Outage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -152,8 +153,7 @@ class PeriodicIT extends SharedGroupTest {
         Snapshots snapshots =
                 Snapshots.of(new DirectoryStore(backups), live().group().name());
         Awaitility.await("two snapshots").until(() -> snapshots.list().size() >= 2);
-        // Only one of the three nodes saves each snapshot.
-        snapshots.list().forEach(id -> assertEquals(0, id.at().getEpochSecond() % 5, id::toString));
+        assertOneSnapshotInEachInterval(snapshots.list());
 
         configure("etcd-aws.aws.max-attempt = 3\n");
         Awaitility.await("the refusal").until(() -> status(node).has("configurationProblem"));
@@ -164,6 +164,20 @@ class PeriodicIT extends SharedGroupTest {
         node.machine().periodic().signal("HUP");
         Awaitility.await("the problem to be over").until(() -> !status(node).has("configurationProblem"));
         assertEquals(starts, node.machine().periodic().starts(), "it was not restarted");
+    }
+
+    /**
+     * There is one excuse, which is counted. The turns of the nodes are half a second apart here, so a slow node is overtaken. If one of
+     * the two finds the other's data without its description, it says so and takes another name.
+     */
+    private void assertOneSnapshotInEachInterval(List<SnapshotId> saved) {
+        List<SnapshotId> extra =
+                saved.stream().filter(id -> id.at().getEpochSecond() % 5 != 0).toList();
+        long collisions = live().running().stream()
+                .flatMap(ProgramLogs::messages)
+                .filter(it -> it.startsWith("an incomplete snapshot has the name"))
+                .count();
+        assertTrue(extra.size() <= collisions, () -> extra + " after " + collisions + " collisions");
     }
 
     // Manual changes.
