@@ -59,10 +59,6 @@ final class ShortLog {
                 : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
     }
 
-    /**
-     * Volumes are seldom from the same moment. A member can never catch up if the others elect a leader that lacks its committed entries.
-     * The smallest majority needs the vote of the longest log, so its leader has them.
-     */
     private static String fix(Observation observation) {
         String restore = MissingQuorum.beforeRestoreOfBadData(observation)
                 + "accept that the last writes may be lost, and run on this node: " + MissingQuorum.RESTORE;
@@ -70,12 +66,20 @@ final class ShortLog {
                 .dataDirectory()
                 .examination()
                 .rolledBackFrom()
-                .map(noted -> restore
-                        + ". If you have rolled back the volumes of all members on purpose, delete a file instead. Begin on the node"
-                        + " whose log ends at the highest entry. Continue only until a majority of the nodes has done it, and on the"
-                        + " other nodes when the cluster serves: rm "
-                        + Shell.quote(noted.file()))
+                .map(noted -> restore + ". " + howToAcceptRollback(observation) + ": rm " + Shell.quote(noted.file()))
                 .orElse(restore);
+    }
+
+    /**
+     * Volumes are seldom from the same moment. A member can never catch up if the others elect a leader that lacks its committed entries.
+     * The smallest majority needs the vote of the longest log, so its leader has them.
+     */
+    private static String howToAcceptRollback(Observation observation) {
+        return MissingQuorum.isAlone(observation)
+                ? "If this is the only member, and you have rolled back its volume on purpose, delete a file instead"
+                : "If you have rolled back the volumes of all members on purpose, delete a file instead. Begin on the node"
+                        + " whose log ends at the highest entry. Continue only until a majority of the nodes has done it, and on the"
+                        + " other nodes when the cluster serves";
     }
 
     private static String describeWait(Flaw flaw, Observation observation) {

@@ -70,6 +70,22 @@ class RolledBackVolumeIT extends WholeProgramTest {
         nodes.forEach(node -> assertEquals(nodes.size(), lateKeysOn(node)));
     }
 
+    @Test
+    void theAdvisedCommandAcceptsARollbackOfTheOnlyMember() {
+        LiveGroup live = live(groupOf(1), node -> {}).formed();
+        live.withoutInvariants();
+        LabNode node = live.running().get(0);
+        node.etcdctl("put", "late/saved", "value").succeeded();
+        snapshotVolume(node);
+        writeAndLosePower(List.of(node));
+        bootWithSnapshot(node);
+
+        Processes.run(
+                awaitAdvice(node, "If this is the only member, .* instead").command());
+
+        assertEquals(1, lateKeysOn(node));
+    }
+
     private void snapshotVolume(LabNode node) {
         node.machine().etcd().disable();
         node.killEtcd();
@@ -103,7 +119,11 @@ class RolledBackVolumeIT extends WholeProgramTest {
     private static Advice awaitAdvice(LabNode node) {
         Pattern held = Pattern.compile("waiting up to .* for the other members to have a quorum");
         Awaitility.await("--once").until(() -> ProgramLogs.messages(node).anyMatch(held.asPredicate()));
-        Pattern advice = Pattern.compile("log ends at entry (\\d+).*when the cluster serves: (rm \\S+entry)");
+        return awaitAdvice(node, "when the cluster serves");
+    }
+
+    private static Advice awaitAdvice(LabNode node, String beforeCommand) {
+        Pattern advice = Pattern.compile("log ends at entry (\\d+).*" + beforeCommand + ": (rm \\S+entry)");
         MatchResult found = Awaitility.await("the advice")
                 .until(
                         () -> ProgramLogs.messages(node)
