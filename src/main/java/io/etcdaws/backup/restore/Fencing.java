@@ -84,13 +84,19 @@ final class Fencing {
         int answers = 1;
         while (!start.isAllowedAfter(answers)) {
             String instances = String.join(", ", start.instances());
+            Duration soFar = waited.get();
             String open = switch (start.kind()) {
                 case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
                 case MUST_WAIT -> "these nodes to set their data aside: " + instances;
-                case OVERTAKEN ->
-                    throw new CommandFailed(
-                            ExitCode.REFUSED,
-                            "another restore has begun on " + instances + " and continues there; this one ends");
+                case OVERTAKEN -> {
+                    if (start.givesWayAfter(answers) || soFar.compareTo(request.timeout()) > 0) {
+                        throw new CommandFailed(
+                                ExitCode.REFUSED,
+                                "another restore has begun on " + instances
+                                        + ", so this one ends. If that one was interrupted, run its command again there");
+                    }
+                    yield "the group to choose between this restore and the one on " + instances;
+                }
                 case CANCELLED -> {
                     if (!request.replace()) {
                         ports.aws().writeTag(start.before().orElseThrow(), seen);
@@ -115,7 +121,7 @@ final class Fencing {
                 told = open;
             }
             group.pause(
-                    waited.get(),
+                    soFar,
                     "a node can still start the old cluster. Gave up waiting for " + open
                             + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
             seen = group.observe();

@@ -462,6 +462,14 @@ public final class Restoring {
         public boolean isAllowedAfter(int answers) {
             return kind == Kind.ALLOWED || (kind == Kind.ALLOWED_IF_CONFIRMED && answers >= CONFIRMED);
         }
+
+        /**
+         * Whether it gives way to the other restore after so many equal answers in a row. A node that confirms this restore writes it into
+         * the tag again. If each restore gave way at its first sight of the other, both could end.
+         */
+        public boolean givesWayAfter(int answers) {
+            return kind == Kind.OVERTAKEN && answers >= CONFIRMED;
+        }
     }
 
     /**

@@ -76,6 +76,9 @@ final class FakePorts
     /** The restore is interrupted once, at this call counted from now. */
     int callsLeft = Integer.MAX_VALUE;
 
+    /** After this node has tagged the group, so many answers show a restore on the other node instead. */
+    int overtakenAnswers;
+
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayTag = true;
@@ -114,13 +117,18 @@ final class FakePorts
                 .directory();
         now = now.plusSeconds(20);
         passed = passed.plusSeconds(20);
+        String shown = tag;
+        if (overtakenAnswers > 0 && tag.startsWith("restoring")) {
+            overtakenAnswers--;
+            shown = "restoring c3 on i-0000000b replaces c1";
+        }
         Group group = new Group(
                 "etcd",
                 2,
                 Stream.of(Samples.instance(1), Samples.instance(2))
                         .limit(complete ? 2 : 1)
                         .toList(),
-                Optional.of(ClusterTag.parse(tag)));
+                Optional.of(ClusterTag.parse(shown)));
         return Samples.observation(now, SELF, group, here, Map.of(SELF.address(), etcd(here)));
     }
 

@@ -187,6 +187,32 @@ class RestoreTest extends RestoreFixture {
         assertEquals("old", inPlace());
     }
 
+    @Test
+    void continuesIfAConfirmingNodeWritesItIntoTheTagAgain() throws Exception {
+        fake.overtakenAnswers = 1;
+
+        restore(snapshot.toString(), false);
+
+        assertTrue(fake.said.contains("between this restore and the one on i-0000000b"), fake.said);
+        assertEquals("restored", inPlace());
+    }
+
+    @Test
+    void givesWayToARestoreThatStaysInTheTagAndCanBeFinishedIfTheTagReturns() throws Exception {
+        fake.overtakenAnswers = 2;
+
+        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+
+        assertEquals(ExitCode.REFUSED, failed.exitCode());
+        assertTrue(String.valueOf(failed.getMessage()).contains("has begun on i-0000000b"), failed::toString);
+        assertFalse(Files.exists(data.resolve("member")));
+
+        restore(snapshot.toString(), false);
+
+        assertEquals("restored", inPlace());
+        assertEquals(1, restored());
+    }
+
     private String failure(ExitCode code, String source, boolean dryRun) throws IOException {
         CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(source, dryRun));
         assertEquals(code, failed.exitCode(), failed::toString);
