@@ -14,7 +14,7 @@ public enum Obstacle {
             "another service has taken their address or node port. Delete that service first, or create these anew from their manifests"),
     NAME_TAKEN(
             true,
-            "a new object has their name. If a controller has created it, stop that controller until the undo has ended. Then delete the new object, and remove its finalizers"),
+            "a new object has their name. If a controller has created it, stop that controller first, and start it only after the undo. Delete the new object, and remove its finalizers"),
     STILL_TERMINATING(
             true,
             "their deletion is still running. Wait until it has ended. If their controllers are stopped, remove their finalizers");
