@@ -115,6 +115,7 @@ final class RestoreSimulationTest {
         "76011065, the newest snapshot is damaged and the one before leads further than the disk",
         "76014401, the only snapshot is damaged and a disk has older data",
         "76034272, the newest snapshot is damaged and the one before has the same revision",
+        "229010608, the etcd of the restoring node hangs during the plan and accepts a write later",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })
@@ -171,7 +172,7 @@ final class RestoreSimulationTest {
             assertEquals(Optional.empty(), Simulation.explain(Plan.of(75025548, 1, 7), actors, lines::add));
         }
 
-        assertTrue(lines.stream().anyMatch(it -> it.contains("Its cluster has accepted writes since then")));
+        assertTrue(lines.stream().anyMatch(it -> it.contains("Its cluster may have accepted writes since then")));
         assertTrue(lines.stream().noneMatch(it -> it.contains("serves the restored data")));
     }
 }

@@ -37,8 +37,6 @@ import java.util.OptionalLong;
 
 /** Finds all data of the group: in the store, on this node's disk, and on the other nodes. What is broken does not hide the rest. */
 final class DataInventory {
-    private static final String OWN = "this node's own data";
-
     private final RestorePorts ports;
     private final EtcdTool tool;
     private final RestoredData data;
@@ -276,25 +274,28 @@ final class DataInventory {
                             ? streamed(own)
                             : Source.of(own, () -> Files.newInputStream(present)));
         } else if (Files.isRegularFile(present)) {
-            addDatabase(present, OWN, seen.dataDirectory().cluster());
+            addDatabase(present, seen.dataDirectory().cluster());
         }
         for (Path old : data.oldDatabases()) {
-            if (addDatabase(old, "the data that was set aside in " + old, data.clusterOf(old))) {
+            if (addDatabase(old, data.clusterOf(old))) {
                 return;
             }
         }
     }
 
     /** Returns whether it can be used. */
-    private boolean addDatabase(Path database, String description, Optional<ClusterId> cluster) {
+    private boolean addDatabase(Path database, Optional<ClusterId> cluster) {
         try {
             long revision = revisionOf(database);
             DataVersion version = new DataVersion(
                     cluster, revision, Files.getLastModifiedTime(database).toInstant());
             // An etcd that has never served leaves a database without a revision.
             if (revision > 0) {
-                Candidate candidate =
-                        new Candidate(database.toString(), description, Kind.DATABASE, version, List.of());
+                String path = database.toString();
+                Candidate candidate = database.equals(data.presentDatabase())
+                        ? Candidate.ownDatabase(path, version)
+                        : new Candidate(
+                                path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
                 sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
             }
             return revision > 0;

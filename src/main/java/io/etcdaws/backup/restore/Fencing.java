@@ -53,7 +53,7 @@ final class Fencing {
     void await(ClusterId restored, Node self) throws CommandFailed, IOException {
         Optional<RevisionLimit> limitWhileLost = data.limitWhileLost();
         if (limitWhileLost.isPresent() && data.keptExceeds(limitWhileLost.get(), tool)) {
-            cancel(self.id(), "Its cluster has accepted writes since then", restored, self);
+            cancel(self.id(), "Its cluster may have accepted writes since then", restored, self);
         }
         if (limit.isPresent() && data.keptExceeds(limit.get(), tool)) {
             cancelOrGiveUp(self.id(), restored, self);
@@ -89,7 +89,7 @@ final class Fencing {
                 case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
                 case MUST_WAIT -> "these nodes to set their data aside: " + instances;
                 case OVERTAKEN -> {
-                    if (start.givesWayAfter(answers) || soFar.compareTo(request.timeout()) > 0) {
+                    if (start.givesWayAfter(answers, soFar, request.timeout())) {
                         throw new CommandFailed(
                                 ExitCode.REFUSED,
                                 "another restore has begun on " + instances

@@ -464,11 +464,11 @@ public final class Restoring {
         }
 
         /**
-         * Whether it gives way to the other restore after so many equal answers in a row. A node that confirms this restore writes it into
-         * the tag again. If each restore gave way at its first sight of the other, both could end.
+         * Whether it gives way to the other restore after so many equal answers in a row, or at its timeout. A node that confirms this
+         * restore writes it into the tag again. If each restore gave way at its first sight of the other, both could end.
          */
-        public boolean givesWayAfter(int answers) {
-            return kind == Kind.OVERTAKEN && answers >= CONFIRMED;
+        public boolean givesWayAfter(int answers, Duration waited, Duration timeout) {
+            return kind == Kind.OVERTAKEN && (answers >= CONFIRMED || waited.compareTo(timeout) > 0);
         }
     }
 

@@ -44,7 +44,7 @@ class InterruptedRestoreTest extends RestoreFixture {
 
         CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
 
-        assertTrue(String.valueOf(refused.getMessage()).contains("has accepted writes since then"), refused::toString);
+        assertTrue(String.valueOf(refused.getMessage()).contains("have accepted writes since then"), refused::toString);
         assertEquals("old", inPlace());
         assertFalse(fake.tag.startsWith("restoring"), fake.tag);
     }

@@ -93,8 +93,12 @@ class RestoringTest {
     void givesWayToARestoreThatTaggedTheGroupLater() {
         Scene scene = scene("b").tag("restoring c3 on i-0000000b fenced i-0000000a replaces c1");
         assertEquals(new Restoring.Start(Kind.OVERTAKEN, List.of("i-0000000b"), Optional.empty()), start(scene));
-        assertFalse(start(scene).givesWayAfter(1), "a node that confirms this restore may write it into the tag again");
-        assertTrue(start(scene).givesWayAfter(10));
+        Duration timeout = Duration.ofMinutes(1);
+        assertFalse(
+                start(scene).givesWayAfter(9, timeout, timeout),
+                "a node that confirms this restore may write it into the tag again");
+        assertTrue(start(scene).givesWayAfter(10, Duration.ofSeconds(10), timeout));
+        assertTrue(start(scene).givesWayAfter(1, timeout.plusSeconds(1), timeout));
         assertFalse(start(scene).isAllowedAfter(10));
     }
 

@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param members those of its cluster, as far as they are known
  */
 public record Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members) {
+    private static final String OWN = "this node's own data";
+
     public enum Kind {
         /** In the group's store. */
         SNAPSHOT,
@@ -75,13 +77,23 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         boolean own = seen.isSelf(on);
         return new Candidate(
                 on.value(),
-                own ? "this node's own data" : "the data on " + on,
+                own ? OWN : "the data on " + on,
                 provides ? Kind.RUNNING_MEMBER : own ? Kind.DATABASE : Kind.OUT_OF_REACH,
                 new DataVersion(Optional.of(member.cluster()), revision, seen.now()),
                 member.members().stream()
                         .filter(it -> !it.peerUrls().isEmpty())
                         .map(KnownMember::of)
                         .toList());
+    }
+
+    /** This node's data as its file shows it, because etcd is stopped or does not answer. */
+    public static Candidate ownDatabase(String path, DataVersion version) {
+        return new Candidate(path, OWN, Kind.DATABASE, version, List.of());
+    }
+
+    /** Whether the etcd of this node uses this data, or would start with it. */
+    boolean isOwn() {
+        return description.equals(OWN);
     }
 
     /** The way to this data, if it cannot be restored on this node. */

@@ -289,14 +289,13 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     }
 
     /**
-     * If the etcd that runs on this node gets beyond this limit, its cluster has served again. It applies where there is no
-     * {@link #limit}: neither an accepted loss nor named data covers such writes. Only {@code --replace} does.
+     * If the data of this node gets beyond this limit, its cluster may have served again, also if etcd was stopped or hung before. It applies
+     * where there is no {@link #limit}: neither an accepted loss nor named data covers such writes. Only {@code --replace} does.
      */
     public Optional<RevisionLimit> limitWhileLost(Candidate chosen) {
         return known.candidates().stream()
                 .filter(it -> !criteria.replace() && limit(chosen).isEmpty())
-                .filter(it -> it.kind() == Kind.RUNNING_MEMBER
-                        && it.name().equals(seen.self().id().value()))
+                .filter(Candidate::isOwn)
                 .findFirst()
                 .flatMap(own -> own.version()
                         .cluster()

@@ -161,6 +161,25 @@ class DataChoiceTest {
     }
 
     @Test
+    void anAcceptedLossDoesNotGiveUpLaterWritesIfEtcdDidNotServeDuringThePlan() {
+        acceptsLoss = true;
+        Candidate snapshot = snapshot(10);
+        Candidate setAside = stored(Kind.DATABASE, 0xc1, 20);
+        assertEquals(Optional.empty(), choice().limitWhileLost(setAside));
+
+        Candidate waiting = running(1, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
+        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limitWhileLost(snapshot));
+
+        candidates.remove(waiting);
+        nodes.put(1, HANGS);
+        candidates.add(Candidate.ownDatabase("member/snap/db", waiting.version()));
+        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limitWhileLost(snapshot));
+
+        replace = true;
+        assertEquals(Optional.empty(), choice().limitWhileLost(snapshot));
+    }
+
+    @Test
     void theAdviceIsNotOlderThanTheDataOfAnyNode() {
         Candidate snapshot = snapshot(10);
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
