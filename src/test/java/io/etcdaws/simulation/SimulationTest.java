@@ -91,6 +91,15 @@ final class SimulationTest {
     }
 
     @Test
+    void aNodeThatGetsANewRootVolumeCannotKnowThatAnotherIsInterrupted() {
+        List<String> told = new ArrayList<>();
+
+        assertEquals(Optional.empty(), Simulation.explain(Plan.of(229005518, 1, 7), actors, told::add));
+
+        assertTrue(told.stream().anyMatch(line -> line.contains("INTERRUPTED_AT_ROOT_VOLUME")));
+    }
+
+    @Test
     void theOnlyNodeKeepsItsDataIfItIsTerminatedWithAFullDisk() {
         assertHolds(1, new Step(30_000, Kind.FULL_DISK, 0, 150), new Step(31_000, Kind.RETIRE, 0, 1));
     }

@@ -182,9 +182,15 @@ public record DataInvariants(Simulation world) {
         /** Also if every disk that knew it is lost. */
         private final Map<ClusterId, ClusterState> lastCommitted = new HashMap<>();
 
+        private long voterLeftAt = Long.MIN_VALUE;
+
         @Override
         public void committed(SimulatedEtcd leader, Entry entry) {
-            lastCommitted.put(leader.disk.cluster, entry.state());
+            ClusterState before = lastCommitted.put(leader.disk.cluster, entry.state());
+            if (before != null
+                    && before.voters().size() > entry.state().voters().size()) {
+                voterLeftAt = world.time.now();
+            }
         }
 
         @Override
@@ -197,10 +203,15 @@ public record DataInvariants(Simulation world) {
             if (world.aws.desired > 0 || !world.plan.has(Step.Kind.SHUT_DOWN)) {
                 boolean calledOff = world.plan.has(Step.Kind.SHUT_DOWN)
                         && !world.aws.heldFor(AwsModel.REMEMBERED + MAX_AGE, group -> group.desiredCapacity() > 0);
+                // Only the interrupted instance knows that it ends, and it cannot wait for this one.
+                boolean leftUnseen = world.plan.has(Step.Kind.INTERRUPT)
+                        && world.plan.has(Step.Kind.REPLACE_ROOT_VOLUMES)
+                        && voterLeftAt >= program.roundBegan;
                 check(
                         program.machine,
                         program + " lets its instance end",
-                        () -> world.excuses(Excuse.SHUTDOWN_CALLED_OFF, calledOff));
+                        () -> world.excuses(Excuse.SHUTDOWN_CALLED_OFF, calledOff)
+                                || world.excuses(Excuse.INTERRUPTED_AT_ROOT_VOLUME, leftUnseen));
             }
         }
 

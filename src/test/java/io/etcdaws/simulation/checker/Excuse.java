@@ -99,6 +99,8 @@ public enum Excuse {
     UNKNOWN_TO_EC2,
     /** A dead member had both a DNS name and a custom name. See "What needs an operator". */
     MEMBER_WITH_DNS_NAME,
+    /** A Spot instance left the cluster just when another was released for a new root volume. See "What a node cannot know". */
+    INTERRUPTED_AT_ROOT_VOLUME,
     /** The group was too small to replace a root volume and keep its quorum. See "What needs an operator". */
     TOO_FEW_FOR_ROOT_VOLUME;
 
