@@ -92,9 +92,12 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
         return seen.group().desiredCapacity() == 0
                 && seen.continuity()
                         .notice()
-                        .filter(it -> it.kind() == Notice.Kind.TERMINATING
-                                || (it.kind() == Notice.Kind.WARM_POOL
-                                        && seen.tag().isPresent()))
+                        .filter(it -> switch (it.kind()) {
+                            case TERMINATING -> true;
+                            case INTERRUPTED -> !seen.isExpected(); // It hides the notice of the group.
+                            case WARM_POOL -> seen.tag().isPresent();
+                            case AT_RISK -> false;
+                        })
                         .isPresent()
                 && !seen.hooks().isTerminateHookAhead()
                 && seen.dataDirectory().copiedFrom(seen.self().id()).isEmpty()

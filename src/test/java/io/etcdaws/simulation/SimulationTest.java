@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(QuietLog.class)
 final class SimulationTest {
@@ -90,13 +92,29 @@ final class SimulationTest {
         assertEquals(Optional.empty(), Simulation.run(plan, actors));
     }
 
-    @Test
-    void aNodeThatGetsANewRootVolumeCannotKnowThatAnotherIsInterrupted() {
+    @ParameterizedTest
+    @CsvSource({
+        "229005518, INTERRUPTED_AT_ROOT_VOLUME",
+        "229030564, OUTSIDE_THE_GROUP",
+        "229034050, LAST_SNAPSHOT_DELETED"
+    })
+    void whatANodeCannotKnowIsCountedAsAnExcuse(long seed, String excuse) {
         List<String> told = new ArrayList<>();
 
-        assertEquals(Optional.empty(), Simulation.explain(Plan.of(229005518, 1, 7), actors, told::add));
+        assertEquals(Optional.empty(), Simulation.explain(Plan.of(seed, 1, 7), actors, told::add));
 
-        assertTrue(told.stream().anyMatch(line -> line.contains("INTERRUPTED_AT_ROOT_VOLUME")));
+        assertTrue(told.stream().anyMatch(line -> line.contains(excuse)));
+    }
+
+    @Test
+    void theOnlyNodeSavesAllWritesIfItIsInterruptedDuringAShutdown() {
+        Plan plan = Plan.of(229034050, 1, 7);
+        List<Step> steps = plan.steps().stream()
+                .filter(it -> Set.of(Kind.STORE_REFUSES, Kind.SHUT_DOWN, Kind.INTERRUPT, Kind.LOSE_FILE)
+                        .contains(it.kind()))
+                .toList();
+
+        assertHolds(plan.with(1, steps));
     }
 
     @Test

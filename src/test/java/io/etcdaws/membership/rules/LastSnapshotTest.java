@@ -111,16 +111,20 @@ class LastSnapshotTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Terminating:Wait, 0, true",
-        "Terminating:Proceed, 0, true",
-        "Terminating, 0, false",
-        "Terminating:Wait, 1, false"
+        "Terminating:Wait, TERMINATING, 0, true",
+        "Terminating:Proceed, TERMINATING, 0, true",
+        "Terminating, TERMINATING, 0, false",
+        "Terminating:Wait, TERMINATING, 1, false",
+        "Terminating:Wait, INTERRUPTED, 0, true",
+        "Terminating:Proceed, INTERRUPTED, 0, true",
+        "InService, INTERRUPTED, 0, false",
+        "Terminating:Wait, INTERRUPTED, 1, false"
     })
-    void etcdDoesNotStartAgainAfterIt(String state, int desired, boolean staysStopped) {
+    void etcdDoesNotStartAgainAfterIt(String state, Kind notice, int desired, boolean staysStopped) {
         Scene scene = Scene.of("a")
                 .nodes("a not-serving, " + state)
                 .data("member 1 of c1")
-                .notice(Kind.TERMINATING)
+                .notice(notice)
                 .desired(desired);
         assertEquals(staysStopped, scene.decide().reason().why().contains("etcd stays stopped"));
     }

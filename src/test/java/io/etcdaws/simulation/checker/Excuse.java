@@ -75,6 +75,8 @@ public enum Excuse {
     SHUTDOWN_CALLED_OFF,
     /** During the shutdown, the tag named a restore or another cluster. See "Shutdowns". */
     SHUTDOWN_OF_OTHER_CLUSTER,
+    /** The store lost the last snapshot after it had accepted it. See "Shutdowns". */
+    LAST_SNAPSHOT_DELETED,
     /** AWS refused the tag, so etcd ran on, and its last writes are only on the disks of the warm pool. See "Shutdowns". */
     WARM_POOL_WITHOUT_TAG,
     /** Instances were replaced before the new cluster had its tag. See "Forming and growing". */
@@ -99,7 +101,7 @@ public enum Excuse {
     UNKNOWN_TO_EC2,
     /** A dead member had both a DNS name and a custom name. See "What needs an operator". */
     MEMBER_WITH_DNS_NAME,
-    /** A Spot instance left the cluster just when another was released for a new root volume. See "What a node cannot know". */
+    /** A spot instance left the cluster just when another was released for a new root volume. See "What a node cannot know". */
     INTERRUPTED_AT_ROOT_VOLUME,
     /** The group was too small to replace a root volume and keep its quorum. See "What needs an operator". */
     TOO_FEW_FOR_ROOT_VOLUME;

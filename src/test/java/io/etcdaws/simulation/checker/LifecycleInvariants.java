@@ -76,6 +76,21 @@ public record LifecycleInvariants(Simulation world) {
         private @Nullable Entry acknowledged;
         private long acknowledgedAt;
 
+        /** The last acknowledged write that a snapshot of the shutdown has had. */
+        private @Nullable Entry saved;
+
+        @Override
+        public void stored(String file) {
+            if (world.aws.desired == 0 && acknowledged != null && isInSnapshot(acknowledged)) {
+                saved = acknowledged;
+            }
+        }
+
+        private boolean isInSnapshot(Entry written) {
+            return new StoredBackup(world.store.files, written.state().cluster())
+                    .hasSnapshotWith(written.state().keys().revision());
+        }
+
         @Override
         public void acknowledged(Entry entry) {
             // Only --once can keep etcd stopped, and only known files can be saved.
@@ -97,10 +112,7 @@ public record LifecycleInvariants(Simulation world) {
                     && world.aws.machines().stream()
                             .filter(other -> !released.contains(other) && !other.state.terminal())
                             .noneMatch(other -> isApplied(other, written));
-            boolean needed = world.plan.has(Option.SNAPSHOTS)
-                    && !machine.holdsCopy()
-                    && !new StoredBackup(world.store.files, written.state().cluster())
-                            .hasSnapshotWith(written.state().keys().revision());
+            boolean needed = world.plan.has(Option.SNAPSHOTS) && !machine.holdsCopy() && !isInSnapshot(written);
             if (hasLastCopy && needed && !excusesLoss(machine, written)) {
                 throw violated(program + " gives up the last copy of " + written + " without a snapshot");
             }
@@ -113,6 +125,9 @@ public record LifecycleInvariants(Simulation world) {
                     || world.excuses(
                             Excuse.UNKNOWN_DATA_DIRECTORY,
                             world.recovery.dataUnseen() && machine.bootedAt > acknowledgedAt)
+                    || world.excuses(
+                            Excuse.LAST_SNAPSHOT_DELETED,
+                            saved != null && saved.holds(written) && world.store.lostAt > acknowledgedAt)
                     || world.excuses(
                             Excuse.WARM_POOL_WITHOUT_TAG,
                             machine.isWarm() && world.aws.tag.isEmpty() && world.plan.has(Step.Kind.TAG_REFUSED))

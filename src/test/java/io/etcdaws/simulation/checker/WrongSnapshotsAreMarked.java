@@ -44,7 +44,10 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         byte[] data = world.store.files.get(file.replace(".json", ".db.gz"));
         if (file.endsWith(".json") && data != null && hasWrongValues(data)) {
             wrong.add(file);
-            if (world.steadiness.ofCluster() > SOON && world.steadiness.ofStore() > SOON && hasRightMajority(file)) {
+            if (world.steadiness.ofCluster() > SOON
+                    && world.steadiness.ofStore() > SOON
+                    && hasRightMajority(file, any -> true)
+                    && !excusesHiddenVoter(file)) {
                 requireMark(file);
             }
         }
@@ -58,8 +61,19 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         }
     }
 
+    /** Neither the group nor the member list has the new address of a detached instance. */
+    private boolean excusesHiddenVoter(String file) {
+        Predicate<SimulatedEtcd> canBeFound = it -> it.machine.inGroup
+                || it.state()
+                        .find(it.self())
+                        .filter(own -> own.isAt(it.address()))
+                        .isPresent();
+        return !StoredDates.of(world).isSuspect(StoredDates.idOf(file))
+                && world.excuses(Excuse.OUTSIDE_THE_GROUP, !hasRightMajority(file, canBeFound));
+    }
+
     /** A simulated restore asks for no hashes, and an etcd that was stopped for a shutdown gives none. */
-    private boolean hasRightMajority(String file) {
+    private boolean hasRightMajority(String file, Predicate<SimulatedEtcd> counts) {
         Predicate<SimulatedEtcd> right = it -> it.disk.wrongValues == 0
                 && world.etcd.healthy(it)
                 && !world.etcd.anyProcess(other -> !world.network.connected(it.address(), other.address()));
@@ -69,7 +83,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
                         .filter(leader -> file.contains("/" + leader.disk.cluster + "/"))
                         .filter(leader -> leader.state()
                                 .hasQuorumOf(voter ->
-                                        world.etcd.processesOf(voter.id()).anyMatch(right)))
+                                        world.etcd.processesOf(voter.id()).anyMatch(right.and(counts))))
                         .isPresent();
     }
 
