@@ -116,6 +116,8 @@ final class RestoreSimulationTest {
         "76014401, the only snapshot is damaged and a disk has older data",
         "76034272, the newest snapshot is damaged and the one before has the same revision",
         "229010608, the etcd of the restoring node hangs during the plan and accepts a write later",
+        "229025396, the clock of the store jumps between a disputed snapshot and the verdict",
+        "229041650, a member whose revision is far ahead saves a snapshot while a client writes",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

@@ -80,12 +80,15 @@ public record Provenance(
     }
 
     /**
-     * From when on the snapshots of a member that differs are suspect.
+     * From when on such a snapshot of a member that differs is suspect.
      *
-     * @param remembered when it last agreed. A process that has just started does not know that, but the snapshots do
+     * @param remembered when it last agreed. A process that has just started does not know that, but the snapshots do. It is too late if
+     *     the store's clock has jumped since, so it does not clear a snapshot that nobody has confirmed
      */
-    public static Instant suspectFrom(Optional<Instant> remembered, List<Provenance> ofItsSnapshots) {
-        return Stream.concat(remembered.stream(), ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
+    public Instant suspectFrom(Optional<Instant> remembered, List<Provenance> ofItsSnapshots) {
+        return Stream.concat(
+                        remembered.filter(any -> whyUnconfirmed().isEmpty()).stream(),
+                        ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
                 .max(Instant::compareTo)
                 .map(last -> last.minus(INACCURACY))
                 .orElse(Instant.MIN);

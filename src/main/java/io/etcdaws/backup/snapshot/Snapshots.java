@@ -201,10 +201,10 @@ public final class Snapshots {
                 .filter(it -> it.id().cluster().equals(differing.cluster()))
                 .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
                 .toList();
-        Instant from = Provenance.suspectFrom(
-                agreedAt, own.stream().map(Snapshot::provenance).toList());
+        List<Provenance> all = own.stream().map(Snapshot::provenance).toList();
         List<SnapshotId> suspect = own.stream()
-                .filter(it -> !it.isSuspect() && !it.takenAt().isBefore(from))
+                .filter(it -> !it.isSuspect()
+                        && !it.takenAt().isBefore(it.provenance().suspectFrom(agreedAt, all)))
                 .map(Snapshot::id)
                 .toList();
         for (SnapshotId id : suspect) {

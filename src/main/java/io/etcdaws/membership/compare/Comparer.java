@@ -230,11 +230,20 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
             return result;
         }
 
+        /** Tries again, because a write that only the drifting member has applied so far leaves the samples without proof. */
         private Optional<RevisionDrift> findDrift() {
-            Map<Member, Sample> first = samples(order);
-            if (!RevisionDrift.isPossible(first.values())) {
-                return Optional.empty();
+            Optional<RevisionDrift> found = Optional.empty();
+            for (int attempt = 0; attempt < ATTEMPTS && found.isEmpty(); attempt++) {
+                Map<Member, Sample> first = samples(order);
+                if (!RevisionDrift.isPossible(first.values())) {
+                    break;
+                }
+                found = proveDrift(first);
             }
+            return found;
+        }
+
+        private Optional<RevisionDrift> proveDrift(Map<Member, Sample> first) {
             Map<Member, Sample> second = samples(first.keySet());
             Threads.sleep(PAUSE);
             Map<Member, Sample> third = samples(second.keySet());

@@ -361,6 +361,20 @@ class SnapshotJobsTest {
     }
 
     @Test
+    void aJumpOfTheStoresClockDoesNotClearAnUnconfirmedSnapshot() throws IOException {
+        rounds(25, Duration.ofMinutes(1));
+        Optional<Instant> agreedAt = Optional.of(now);
+        verdict(Verdict.AGREES, agreedAt);
+        rounds(30, Duration.ofMinutes(1));
+
+        storeAhead = Duration.ofHours(1);
+        verdict(Verdict.PROVEN_TO_DIFFER, agreedAt);
+        round();
+
+        assertEquals(List.of("13:00"), suspect());
+    }
+
+    @Test
     void afterARestartTheSnapshotsSayWhenTheMemberLastAgreed() throws IOException {
         rounds(25, Duration.ofMinutes(1));
         verdict(Verdict.AGREES, Optional.of(now));
