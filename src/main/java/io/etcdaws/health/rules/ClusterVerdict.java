@@ -13,6 +13,7 @@ import java.util.Optional;
 /** Whether the cluster serves, how many voters may still fail, and whether all is well: for {@code status}, {@code doctor} and the page. */
 public record ClusterVerdict(Level level, String state, String detail) {
     static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
+    static final ClusterVerdict HANGING = unknown("etcd hangs on a node, which may have a cluster");
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
     private static final String UNREAD = "etcd answers, but this node cannot read its state";
     private static final String ASK_ANOTHER = ". Ask another node";
@@ -65,7 +66,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
                 && !hasSilentMember
                 && seen.tag().filter(tag -> !tag.forming()).isEmpty()
                 && !seen.reachesNoOther()) {
-            return mayServeUnread(seen) ? unknown(UNREAD) : NO_CLUSTER;
+            return withoutSignOfCluster(seen);
         }
         if (seen.reachesNoOther()
                 && seen.otherInstances()
@@ -107,6 +108,14 @@ public record ClusterVerdict(Level level, String state, String detail) {
                     Level.PROBLEM, "Incomplete", voters + " of " + wanted + " voters have joined" + left);
         }
         return new ClusterVerdict(spare == 0 ? Level.WARNING : Level.UNCHECKED, "Serving", count + left);
+    }
+
+    /** A cluster that ran without periodic mode has no tag. Only its members can report it. */
+    private static ClusterVerdict withoutSignOfCluster(Observation seen) {
+        if (mayServeUnread(seen)) {
+            return unknown(UNREAD);
+        }
+        return seen.peers().values().stream().anyMatch(PeerState::hangs) ? HANGING : NO_CLUSTER;
     }
 
     /** Whether an etcd runs that does not tell this node its state, for example because it refuses the certificate. */

@@ -74,8 +74,11 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         if (ClusterVerdict.mayServeUnread(seen)) {
             return "correct the other problems first, because the cluster may be serving";
         }
-        if (ClusterVerdict.of(seen).equals(ClusterVerdict.NO_CLUSTER)
-                && !seen.dataDirectory().holdsData()) {
+        ClusterVerdict verdict = ClusterVerdict.of(seen);
+        if (verdict.equals(ClusterVerdict.HANGING)) {
+            return "correct the other problems first, because the etcd that hangs may be a member";
+        }
+        if (verdict.equals(ClusterVerdict.NO_CLUSTER) && !seen.dataDirectory().holdsData()) {
             return "wait while the nodes form a cluster. To see the next step, run on a node: etcd-aws plan";
         }
         if (seen.group().mayHoldData().isEmpty()) {

@@ -162,6 +162,22 @@ class CheckupTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            not-serving | No cluster yet | wait while the nodes form | systemctl restart etcd
+            hangs       | Unknown        | systemctl restart etcd    | wait while the nodes form
+            """)
+    void aGroupWithoutATagMayHaveAClusterWhereEtcdHangs(String etcd, String verdict, String helps, String cannotHelp) {
+        Scene scene = Scene.of("a")
+                .nodes("a not-serving", "b " + etcd, "c not-serving")
+                .data("empty");
+        String fixes =
+                checks(scene).stream().flatMap(it -> it.fix().stream()).toList().toString();
+
+        assertEquals(verdict, ClusterVerdict.of(scene.observation()).state());
+        assertTrue(fixes.contains(helps) && !fixes.contains(cannotHelp) && !fixes.contains("restore"), fixes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             not-serving                     | No quorum      | systemctl start etcd                         | open port
             hangs                           | No quorum      | systemctl restart etcd                       | open port
             silent                          | No quorum seen | open ports 2379 and 2380                     | systemctl start

@@ -55,6 +55,24 @@ class AdviceIT extends RecordingTest {
     }
 
     @Test
+    void theHangingOnlyMemberOfAGroupWithoutATagIsRestarted() {
+        LabGroup group = groupOf(1).serving();
+        LabNode member = group.node(0);
+        etcdctl(member, "put key kept");
+        group.cloud().setDesired(3);
+        group.launch();
+        LabNode newcomer = group.launch().knowingItsData().with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+        member.machine().etcd().signal("STOP");
+
+        String status = awaitStatus(newcomer, "restart it: systemctl restart etcd");
+        assertTrue(status.startsWith("Unknown: etcd hangs on a node, which may have a cluster\n"), status);
+        assertLacks(status, "wait while the nodes form", "snapshot restore");
+        restartEtcd(member);
+        awaitStatus(newcomer, "1 of 3 voters have joined");
+        assertSays(etcdctl(member, "get key"), "kept");
+    }
+
+    @Test
     void theOnlyMemberWithABadLogIsRestored() {
         LabNode node = backedUp(groupOf(1).serving().node(0));
         IntStream.range(0, 5).forEach(key -> etcdctl(node, "put key" + key + " " + "kept".repeat(2000)));
