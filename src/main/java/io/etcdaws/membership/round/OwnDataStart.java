@@ -78,6 +78,10 @@ record OwnDataStart(Run run) {
                     instance, self, files.dataDirectory(), peersFile, files.storedCluster(), tag, asksPeers);
             return OwnData.decideWithoutPeers(known, run.policy());
         });
+        if (decided.isPresent() && situation.group.isEmpty()) {
+            run.narrator()
+                    .logObstacle("AWS has not described the group, so this node decides from its own files", run.now());
+        }
         decided.ifPresent(decision -> run.narrator().logDecision(decision, run.now(), Optional.empty()));
         return decided;
     }

@@ -307,10 +307,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private Behavior<Command> startWithOwnDataOrAskPeers(Optional<Node> node) {
         LocalFiles.Contents files = situation.files.orElseThrow();
-        boolean inDoubt = situation
-                .group
-                .filter(group -> OwnData.isStartInDoubt(files.dataDirectory(), files.storedCluster(), group))
-                .isPresent();
+        boolean inDoubt = OwnData.isStartInDoubt(files.dataDirectory(), files.storedCluster(), situation.group);
         return ownData.decide(node, files, files.etcdEndedEarly() || inDoubt)
                 .map(decided -> enactor.carryOut(decided, Map.of()))
                 .orElseGet(this::readMetadata);

@@ -65,8 +65,9 @@ public final class OwnData {
             boolean asksPeers) {}
 
     /** Whether the peers must be asked first: the group shuts down and has stopped this etcd, or the data may be of a second cluster. */
-    public static boolean isStartInDoubt(DataDirectory data, Optional<InitialCluster> stored, Group group) {
-        return group.desiredCapacity() == 0 || SecondCluster.isPossible(data, stored, group);
+    public static boolean isStartInDoubt(DataDirectory data, Optional<InitialCluster> stored, Optional<Group> group) {
+        return group.filter(it -> it.desiredCapacity() == 0).isPresent()
+                || SecondCluster.isPossible(data, stored, group.flatMap(Group::clusterTag));
     }
 
     /** Decides without asking a peer; empty if peers must be asked first. */

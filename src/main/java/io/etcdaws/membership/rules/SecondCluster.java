@@ -10,7 +10,6 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Describe;
-import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
@@ -39,10 +38,15 @@ public final class SecondCluster {
         this.configFile = observation.continuity().configFile();
     }
 
-    /** Whether the peers should be asked before this data starts. */
-    public static boolean isPossible(DataDirectory data, Optional<InitialCluster> peersFile, Group group) {
+    /**
+     * Whether the peers should be asked before this data starts.
+     *
+     * @param groupsTag empty if there is none, or if AWS has not answered in time, which also happens on a busy machine
+     */
+    public static boolean isPossible(
+            DataDirectory data, Optional<InitialCluster> peersFile, Optional<ClusterTag> groupsTag) {
         return data.identity()
-                .filter(own -> group.clusterTag()
+                .filter(own -> groupsTag
                         .filter(ClusterTag::hasId)
                         .map(tag -> !tag.names(own.cluster()))
                         .orElseGet(() ->

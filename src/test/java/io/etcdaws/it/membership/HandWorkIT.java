@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,22 @@ class HandWorkIT extends WholeProgramTest {
         group.node(0).killEtcd();
         node.onceSucceeds();
         assertEquals(0, node.dataSetAside());
+    }
+
+    @Test
+    void dataThatWasRestoredByHandStartsUncheckedOnlyIfAwsKeepsFailing() throws IOException {
+        LabGroup group = groupOf(3).serving();
+        LabNode node = group.node(2).knowingItsData();
+        restoreByHand(node);
+        Files.writeString(node.dataDirectory().resolve("etcd-aws-instance"), node.id());
+
+        AtomicInteger calls = new AtomicInteger();
+        group.aws().failApis(action -> calls.incrementAndGet() == 1 ? Outage.NO_ANSWER : Outage.NONE);
+        assertEnds(7, "beside the group's cluster", node.run("--once"));
+
+        group.aws().failApis(action -> Outage.SERVER_ERROR);
+        node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
+        assertEnds(0, "AWS has not described the group", node.run("--once"));
     }
 
     @ParameterizedTest

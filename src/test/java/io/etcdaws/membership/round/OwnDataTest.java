@@ -10,6 +10,7 @@ import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
+import io.etcdaws.membership.rules.BootstrapId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
@@ -18,6 +19,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -131,6 +133,22 @@ final class OwnDataTest extends ReconcilerFixture {
         scanFails(Kind.UNREACHABLE);
         assertDone();
         assertEquals(List.of(1, 1), List.of(files.trials, files.examinations));
+    }
+
+    @Test
+    void dataThatFormedAClusterAloneWaitsForALateAnswerButStillStartsWithoutAws() {
+        List<PeerUrl> urls = List.of(new PeerUrl("http://10.0.0.1:2380", SELF.address(), 2380));
+        files.data = DataDirectory.of(BootstrapId.memberId(urls, "t"), BootstrapId.of(List.of(urls), "t"))
+                .writtenOn(SELF.id());
+        files.peersFile = Optional.of(Samples.PEERS_FILE.replace("2380", "2380,i-0000000b=http://10.0.0.2:2380"));
+        start();
+        aws.expectMessageClass(Scan.class);
+        pass(Duration.ofSeconds(3));
+        assertEquals(List.of(), outcomes);
+
+        identified();
+        scanFails(Kind.UNREACHABLE);
+        assertDone();
     }
 
     @Test

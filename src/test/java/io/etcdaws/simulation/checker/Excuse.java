@@ -31,7 +31,7 @@ public enum Excuse {
     WRONG_AWS_ANSWER,
     /** Several instances disappeared while the program reloaded or restarted. See "What a node cannot know". */
     LOSS_DURING_RELOAD,
-    /** A node reached neither AWS nor its peers, and started the data of a replaced cluster. See "Restores". */
+    /** A node got no answer from AWS in time, and started the data of a replaced cluster. See "Restores". */
     AWS_UNREACHABLE,
     /** The program could not read etcd's data directory. See "Disks and copies". */
     UNKNOWN_DATA_DIRECTORY,
