@@ -87,13 +87,16 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Starts a server that answers 404 until a path is scripted. */
     public static ScriptedServer start() {
+        return start(0);
+    }
 
-        return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1));
+    public static ScriptedServer start(int port) {
+        return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1, port));
     }
 
     /** Listens at 127.0.0.x and requires a client certificate. */
     public static ScriptedServer tls(SSLContext context, int lastOctet) {
-        ServerSocket socket = listen(context.getServerSocketFactory(), lastOctet);
+        ServerSocket socket = listen(context.getServerSocketFactory(), lastOctet, 0);
         // Must be set before the first accept, which copies the socket's settings.
         ((SSLServerSocket) socket).setNeedClientAuth(true);
         return new ScriptedServer(socket);
@@ -101,7 +104,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Listens at 127.0.0.1, and requires no client certificate. */
     public static ScriptedServer tls(SSLContext context) {
-        return new ScriptedServer(listen(context.getServerSocketFactory(), 1));
+        return new ScriptedServer(listen(context.getServerSocketFactory(), 1, 0));
     }
 
     /** Listens at ::1. */
@@ -109,10 +112,10 @@ public final class ScriptedServer implements AutoCloseable {
         return new ScriptedServer(new ServerSocket(0, 50, InetAddress.getAllByName("::1")[0]));
     }
 
-    private static ServerSocket listen(ServerSocketFactory factory, int lastOctet) {
+    private static ServerSocket listen(ServerSocketFactory factory, int lastOctet, int port) {
         try {
             return factory.createServerSocket(
-                    0, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) lastOctet}));
+                    port, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) lastOctet}));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Probes the client port, and the peer port if that does not answer. {@code EtcdClient#probe} documents the result. */
@@ -34,14 +35,22 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
 
     /** Never fails. */
     CompletionStage<PeerState> run() {
+        ClientQuestion client = askClientPort();
+        CompletionStage<ClusterInfo> peer = ifFailedOrLate(client.state(), peerPort::readClusterInfo);
+        return client.orElse(
+                failed -> Stages.branch(peer, info -> combine(failed, info), why -> completedFuture(failed.with(why))));
+    }
+
+    private ClientQuestion askClientPort() {
         CompletableFuture<VersionReply> version = clientPort.version().toCompletableFuture();
-        CompletionStage<PeerState> client =
-                version.thenCompose(clientPort::find).thenCompose(this::readMember);
-        CompletionStage<ClusterInfo> peer = ifFailedOrLate(client, peerPort::readClusterInfo);
-        return client.exceptionallyCompose(failure -> {
-            ClientFailure failed = new ClientFailure(EtcdException.of(failure), !version.isCompletedExceptionally());
-            return peer.handle((info, why) -> why == null ? failed.with(info) : failed.with(EtcdException.of(why)));
-        });
+        return new ClientQuestion(version, version.thenCompose(clientPort::find).thenCompose(this::readMember));
+    }
+
+    /** etcd may have started between the two questions. It opens its client port before its peer port answers, so a second refusal counts. */
+    private CompletionStage<PeerState> combine(ClientFailure failed, ClusterInfo info) {
+        return failed.why().kind() == Kind.CONNECTION_REFUSED && !info.forming()
+                ? askClientPort().orElse(again -> completedFuture(again.with(info)))
+                : completedFuture(failed.with(info));
     }
 
     /** Asks a second question. Never completes if the first one is answered in time. */
@@ -98,6 +107,13 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
                 status.index(),
                 status.database(),
                 found.api().dialect().api());
+    }
+
+    private record ClientQuestion(CompletableFuture<VersionReply> version, CompletionStage<PeerState> state) {
+        CompletionStage<PeerState> orElse(Function<ClientFailure, CompletionStage<PeerState>> ifFailed) {
+            return state.exceptionallyCompose(failure ->
+                    ifFailed.apply(new ClientFailure(EtcdException.of(failure), !version.isCompletedExceptionally())));
+        }
     }
 
     /** Combines a failure of the client port with the result of the peer port, as in the table in ARCHITECTURE.md. */

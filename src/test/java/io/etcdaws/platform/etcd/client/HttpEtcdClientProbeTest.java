@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -368,6 +369,19 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
 
         clientPort.on("GET /version", raw("SSH-2.0-OpenSSH_9.2p1\r\n\r\n"));
         assertRejected(probe(), "/version: the answer is not HTTP;");
+    }
+
+    @Test
+    void anEtcdThatStartsDuringTheProbeIsNotTakenForUnreadable() {
+        int opensLate = ScriptedServer.refusingPort();
+        List<ScriptedServer> opened = new CopyOnWriteArrayList<>();
+        peerPort(peerPort, "3.5.0").on("GET /version", request -> {
+            opened.add(serving(ScriptedServer.start(opensLate), "3.5.16"));
+            return json(200, "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}");
+        });
+        PeerState seen = await(client.probe(at(opensLate, peerPort.port()), SettingsBuilder.TIMEOUT));
+        opened.forEach(ScriptedServer::close);
+        assertInstanceOf(Serving.class, seen, seen.describe());
     }
 
     @Test
