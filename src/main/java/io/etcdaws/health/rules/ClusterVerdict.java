@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Whether the cluster serves, how many voters may still fail, and whether all is well: for {@code status}, {@code doctor} and the page. */
 public record ClusterVerdict(Level level, String state, String detail) {
     static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
-    static final ClusterVerdict HANGING = unknown("etcd hangs on a node, which may have a cluster");
+    static final ClusterVerdict HANGING = unknown("an etcd hangs, so a cluster may exist");
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
     private static final String UNREAD = "etcd answers, but this node cannot read its state";
     private static final String ASK_ANOTHER = ". Ask another node";

@@ -71,12 +71,9 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         if (seen.restoringNode().isPresent()) {
             return MissingQuorum.toFinishRestoreOn(seen.restoringNode().get());
         }
-        if (ClusterVerdict.mayServeUnread(seen)) {
-            return "correct the other problems first, because the cluster may be serving";
-        }
         ClusterVerdict verdict = ClusterVerdict.of(seen);
-        if (verdict.equals(ClusterVerdict.HANGING)) {
-            return "correct the other problems first, because the etcd that hangs may be a member";
+        if (ClusterVerdict.mayServeUnread(seen) || verdict.equals(ClusterVerdict.HANGING)) {
+            return "correct the other problems first, because an etcd that cannot be read may still be a member";
         }
         if (verdict.equals(ClusterVerdict.NO_CLUSTER) && !seen.dataDirectory().holdsData()) {
             return "wait while the nodes form a cluster. To see the next step, run on a node: etcd-aws plan";

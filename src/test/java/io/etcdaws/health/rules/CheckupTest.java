@@ -63,6 +63,10 @@ class CheckupTest {
                         "c voter version 3.6.7, InService running zone=c");
     }
 
+    private List<String> fixes(Scene scene) {
+        return checks(scene).stream().flatMap(it -> it.fix().stream()).toList();
+    }
+
     private List<Check> checks(Scene scene) {
         Facts facts = new Facts(
                 NOW,
@@ -169,8 +173,7 @@ class CheckupTest {
         Scene scene = Scene.of("a")
                 .nodes("a not-serving", "b " + etcd, "c not-serving")
                 .data("empty");
-        String fixes =
-                checks(scene).stream().flatMap(it -> it.fix().stream()).toList().toString();
+        String fixes = fixes(scene).toString();
 
         assertEquals(verdict, ClusterVerdict.of(scene.observation()).state());
         assertTrue(fixes.contains(helps) && !fixes.contains(cannotHelp) && !fixes.contains("restore"), fixes);
@@ -187,8 +190,7 @@ class CheckupTest {
     void theAdviceAboutALostQuorumFitsItsCause(String others, String verdict, String helps, String cannotHelp) {
         Scene scene = Scene.running("a", "a voter no-quorum", "b voter " + others, "c voter " + others)
                 .data("member 1 of c1");
-        String fixes =
-                checks(scene).stream().flatMap(it -> it.fix().stream()).toList().toString();
+        String fixes = fixes(scene).toString();
 
         assertEquals(verdict, ClusterVerdict.of(scene.observation()).state());
         assertTrue(fixes.contains(helps) && !fixes.contains(cannotHelp), fixes);
@@ -199,8 +201,7 @@ class CheckupTest {
     void aClusterThatThisNodeCannotReadIsNotCalledLost(String state) {
         Scene scene =
                 Scene.running("a", "a " + state, "b " + state, "c not-serving").data("member 1 of c1");
-        String fixes =
-                checks(scene).stream().flatMap(it -> it.fix().stream()).toList().toString();
+        String fixes = fixes(scene).toString();
 
         assertEquals(
                 "Unknown: etcd answers, but this node cannot read its state",
@@ -238,9 +239,7 @@ class CheckupTest {
     void aSingleVoterIsAWarning() {
         Scene alone = Scene.running("a", "a leader version 3.6.7").data("member 1 of c1");
         assertFails(alone);
-        assertEquals(
-                List.of("give the group three instances"),
-                checks(alone).stream().flatMap(it -> it.fix().stream()).toList());
+        assertEquals(List.of("give the group three instances"), fixes(alone));
     }
 
     @Test

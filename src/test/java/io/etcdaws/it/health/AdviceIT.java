@@ -65,7 +65,7 @@ class AdviceIT extends RecordingTest {
         member.machine().etcd().signal("STOP");
 
         String status = awaitStatus(newcomer, "restart it: systemctl restart etcd");
-        assertTrue(status.startsWith("Unknown: etcd hangs on a node, which may have a cluster\n"), status);
+        assertTrue(status.startsWith("Unknown: an etcd hangs, so a cluster may exist\n"), status);
         assertLacks(status, "wait while the nodes form", "snapshot restore");
         restartEtcd(member);
         awaitStatus(newcomer, "1 of 3 voters have joined");
