@@ -23,8 +23,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Lets etcd start with this node's own data, without asking any peer. It asks AWS briefly, and starts even without an
- * answer; only the group's tag could forbid it.
+ * Lets etcd start with this node's own data, without asking any peer. It asks AWS briefly, and usually starts even without an
+ * answer. If the start is in doubt, the {@link Reconciler} tries a round first, and returns here if AWS fails.
  */
 record OwnDataStart(Run run) {
     /** AWS answers within half a second. Without a network, this delays the start of etcd. */

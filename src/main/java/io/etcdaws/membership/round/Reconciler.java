@@ -182,6 +182,13 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private Optional<Node> self = Optional.empty();
     private boolean noticesRead;
+
+    /** Whether a full request for the metadata or the group is open. */
+    private boolean awaitsAws;
+
+    /** Whether the timeout has ended that wait. A late answer must not begin a round beside the start with own data. */
+    private boolean startsAfterTimeout;
+
     private Optional<Observer> observer = Optional.empty();
     private long observations;
     private Optional<Observe> request = Optional.empty();
@@ -230,7 +237,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(DiskInspected.class, inspected -> withFiles(inspected.files(), this::onDiskInspected))
                 .onMessage(BriefMetadataRead.class, this::onBriefMetadataRead)
                 .onMessage(BriefScanEnded.class, this::onBriefScanEnded)
-                .onMessage(MetadataRead.class, read -> read.reply().fold(this::onIdentified, this::onUnidentified))
+                .onMessage(MetadataRead.class, this::onMetadataRead)
                 .onMessage(NoticesRead.class, this::onNoticesRead)
                 .onMessage(SeenEarlier.class, this::onSeenEarlier)
                 // A round, in its order: observe, decide, act.
@@ -279,7 +286,15 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
     }
 
+    /** An AWS that is silent until the timeout counts like one that has failed. */
     private Behavior<Command> onTimedOut() {
+        Optional<Decision> decided = awaitsAws && situation.group.isEmpty() ? decideWithoutAws() : Optional.empty();
+        if (decided.isPresent()) {
+            awaitsAws = false;
+            startsAfterTimeout = true;
+            run.timers().startSingleTimer(new TimedOut(), run.settings().timeout());
+            return enactor.carryOut(decided.get(), Map.of());
+        }
         return self.isEmpty()
                 ? rounds.endRun(RunResult.timedOutUnidentified(run.settings().timeout()))
                 : rounds.timeOut();
@@ -315,18 +330,28 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** Without AWS, etcd can still start with its own data. */
     private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
-        return situation
-                .files
-                .filter(files -> mayStartWithOwnData())
-                .flatMap(files -> ownData.decide(self, files, false))
+        return decideWithoutAws()
                 .map(decided -> enactor.carryOut(decided, Map.of()))
                 .orElseGet(() -> rounds.fail(failure));
     }
 
+    private Optional<Decision> decideWithoutAws() {
+        return situation
+                .files
+                .filter(files -> mayStartWithOwnData())
+                .flatMap(files -> ownData.decide(self, files, false));
+    }
+
     private Behavior<Command> readMetadata() {
+        awaitsAws = true;
         var replyTo = getContext().messageAdapter(MetadataReader.Reply.class, MetadataRead::new);
         services.metadata().tell(new MetadataReader.Read(replyTo));
         return Behaviors.same();
+    }
+
+    private Behavior<Command> onMetadataRead(MetadataRead read) {
+        awaitsAws = false;
+        return startsAfterTimeout ? this : read.reply().fold(this::onIdentified, this::onUnidentified);
     }
 
     private Behavior<Command> onUnidentified(MetadataReader.MetadataFailed failed) {
@@ -381,7 +406,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onLockTried(Optional<LocalFiles.Contents> files) {
-        if (files.isEmpty()) {
+        situation.lockedOut = files.isEmpty();
+        if (situation.lockedOut) {
             return rounds.waitFor("another etcd-aws process on this machine");
         }
         situation.files = files;
@@ -407,6 +433,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         if (withoutAws.isPresent()) {
             return observer().startWithoutAws(rounds.observation().orElseThrow().group(), withoutAws.get());
         }
+        awaitsAws = true;
         // A cluster that needed no change is only checked briefly.
         return observer().start(rounds.isConverged() ? Depth.LIGHT : Depth.FULL);
     }
@@ -416,6 +443,10 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onGroupScanned(GroupScanned scan) {
+        awaitsAws = false;
+        if (startsAfterTimeout) {
+            return this;
+        }
         return scan.reply().fold(observer()::onScanned, failed -> onAwsFailed(failed.failure()));
     }
 

@@ -213,6 +213,9 @@ final class Rounds {
         if (run.isPlan() && decision.isPresent()) {
             return endRun(RunResult.planned(decision.get()));
         }
+        if (run.situation().lockedOut && decision.isEmpty()) {
+            return endRun(RunResult.timedOutLocked(run.settings().timeout()));
+        }
         return endRun(RunResult.timedOut(run.settings().timeout(), decision, activity));
     }
 

@@ -43,6 +43,13 @@ public record RunResult(
         return new RunResult(ExitCode.METADATA, after(timeout) + "the instance metadata cannot be read");
     }
 
+    static RunResult timedOutLocked(Duration timeout) {
+        return new RunResult(
+                ExitCode.TIMED_OUT,
+                after(timeout)
+                        + "another etcd-aws process on this node holds the lock. Run this again when it has finished");
+    }
+
     static RunResult timedOut(Duration timeout, Optional<Decision> last, String doing) {
         if (last.orElse(null) instanceof Wait wait && wait.until() == Until.SAFE) {
             return new RunResult(ExitCode.REFUSED, after(timeout) + refused(wait.reason(), wait.fix()));

@@ -23,6 +23,9 @@ final class Situation {
     /** The local files at the start of the last round. */
     Optional<LocalFiles.Contents> files = Optional.empty();
 
+    /** Whether another process had the local lock at the last try. */
+    boolean lockedOut;
+
     // The rules see the rest as part of Continuity, which explains it.
     Optional<Notice> notice = Optional.empty();
     Instant noticedAt = Instant.MAX;

@@ -99,7 +99,7 @@ public final class OwnData {
         }
         String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";
         Reason reason = Rule.START_WITH_OWN_DATA.because(
-                "this node has its own data, so etcd starts with it at once" + flag, Describe.ownData(known.data()));
+                "this node has its own data, so etcd starts with it" + flag, Describe.ownData(known.data()));
         return known.peersFile() == PeersFileState.CURRENT
                 ? Optional.of(new KeepPeersFile(reason))
                 : toRestart(known, policy).map(content -> new WritePeersFile(content, reason));

@@ -44,6 +44,12 @@ class HandWorkIT extends WholeProgramTest {
                 + node.dataDirectory());
     }
 
+    private LabNode restoredByHandAndStartedOnce(LabNode node) throws IOException {
+        restoreByHand(node.knowingItsData());
+        Files.writeString(node.dataDirectory().resolve("etcd-aws-instance"), node.id());
+        return node;
+    }
+
     @Test
     void theAdviceMakesDataThatWasRestoredByHandTheGroups() throws IOException {
         LiveGroup live = live(groupOf(3)).formed();
@@ -66,10 +72,7 @@ class HandWorkIT extends WholeProgramTest {
     @Test
     void dataThatWasRestoredByHandStartsOnlyIfTheGroupsClusterIsDown() throws IOException {
         LabGroup group = groupOf(3).serving();
-        LabNode node = group.node(2).knowingItsData();
-        restoreByHand(node);
-        // As if etcd had started only once.
-        Files.writeString(node.dataDirectory().resolve("etcd-aws-instance"), node.id());
+        LabNode node = restoredByHandAndStartedOnce(group.node(2));
 
         assertEnds(7, "move etcd's member directory away", node.run("--once"));
         group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
@@ -83,13 +86,14 @@ class HandWorkIT extends WholeProgramTest {
     @Test
     void dataThatWasRestoredByHandStartsUncheckedOnlyIfAwsKeepsFailing() throws IOException {
         LabGroup group = groupOf(3).serving();
-        LabNode node = group.node(2).knowingItsData();
-        restoreByHand(node);
-        Files.writeString(node.dataDirectory().resolve("etcd-aws-instance"), node.id());
+        LabNode node = restoredByHandAndStartedOnce(group.node(2));
 
         AtomicInteger calls = new AtomicInteger();
         group.aws().failApis(action -> calls.incrementAndGet() == 1 ? Outage.NO_ANSWER : Outage.NONE);
         assertEnds(7, "beside the group's cluster", node.run("--once"));
+
+        group.aws().failApis(action -> Outage.NO_ANSWER);
+        assertEnds(0, "AWS has not described the group", node.run("--once", "--timeout", "15s"));
 
         group.aws().failApis(action -> Outage.SERVER_ERROR);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");

@@ -25,6 +25,7 @@ import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,8 +136,7 @@ final class OwnDataTest extends ReconcilerFixture {
         assertEquals(List.of(1, 1), List.of(files.trials, files.examinations));
     }
 
-    @Test
-    void dataThatFormedAClusterAloneWaitsForALateAnswerButStillStartsWithoutAws() {
+    private void startFounderWhileAwsIsLate() {
         List<PeerUrl> urls = List.of(new PeerUrl("http://10.0.0.1:2380", SELF.address(), 2380));
         files.data = DataDirectory.of(BootstrapId.memberId(urls, "t"), BootstrapId.of(List.of(urls), "t"))
                 .writtenOn(SELF.id());
@@ -145,10 +145,38 @@ final class OwnDataTest extends ReconcilerFixture {
         aws.expectMessageClass(Scan.class);
         pass(Duration.ofSeconds(3));
         assertEquals(List.of(), outcomes);
+    }
 
+    @Test
+    void dataThatFormedAClusterAloneWaitsForALateAnswerButStillStartsWithoutAws() {
+        startFounderWhileAwsIsLate();
         identified();
         scanFails(Kind.UNREACHABLE);
         assertDone();
+    }
+
+    @Test
+    void itAlsoStartsIfAwsIsSilentUntilTheTimeoutAndIgnoresALaterAnswer() {
+        startFounderWhileAwsIsLate();
+        identified();
+        Scan open = aws.expectMessageClass(Scan.class);
+        List<Runnable> onDisk = new ArrayList<>();
+        disk = onDisk::add;
+        pass(TIMEOUT.minusSeconds(3));
+        open.replyTo().tell(new GroupScanner.Scanned(PAIR, clock.instant()));
+        assertEquals(List.of(), etcd.asked);
+        onDisk.get(0).run();
+        assertDone();
+    }
+
+    @Test
+    void itDoesNotStartAtTheTimeoutIfAnotherRunKeptItFromAskingAws() {
+        files.lockedByAnother = true;
+        startFounderWhileAwsIsLate();
+        identified();
+        pass(TIMEOUT);
+        assertEnded(ExitCode.TIMED_OUT, "another etcd-aws process on this node holds the lock");
+        assertEquals(List.of(), files.done);
     }
 
     @Test

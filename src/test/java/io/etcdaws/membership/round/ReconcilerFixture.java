@@ -167,7 +167,7 @@ abstract class ReconcilerFixture {
                 () -> Agreement.UNKNOWN,
                 Optional.empty(),
                 address -> endpoints.apply(address),
-                disk,
+                work -> disk.execute(work),
                 clock,
                 pause -> pause,
                 new OpenConditions(),
