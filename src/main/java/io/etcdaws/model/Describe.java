@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
 
 /** Describes what was seen, for logs, plans and reasons. */
 public final class Describe {
+    public static final String LOCKED_OUT =
+            "another etcd-aws process on this node holds the lock. Run this again when it has finished";
+
     private static final int LONGEST_QUOTE = 256;
 
     private Describe() {}

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
@@ -382,9 +383,7 @@ public final class Restore implements Closeable {
     private void takeLock() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
-            group.pause(
-                    waited.get(),
-                    "another etcd-aws process on this node holds the lock. Run this again when it has finished");
+            group.pause(waited.get(), Describe.LOCKED_OUT);
         }
     }
 

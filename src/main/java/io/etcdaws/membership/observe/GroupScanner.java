@@ -50,7 +50,9 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         /** The answer of Auto Scaling. The addresses and states from EC2 may be older. */
         LIGHT,
         /** The group without its instances, asked for only once: for a node that can start without an answer. */
-        BRIEF
+        BRIEF,
+        /** The same with retries: for a node that should not start without the group's tag. */
+        TAG
     }
 
     /** Reads the group. A recent answer may be reused. */
@@ -188,7 +190,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         Node node = request.node();
         Cached full = lastFull.get(node);
         CompletionStage<Optional<Group>> call = switch (request.depth()) {
-            case BRIEF -> source.glance(node).thenApply(Optional::of);
+            case BRIEF, TAG -> source.glance(node).thenApply(Optional::of);
             case FULL -> source.scan(node).thenApply(Optional::of);
             case LIGHT ->
                 full != null && full.reply() instanceof Scanned known
@@ -220,7 +222,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
 
     private void cache(Request request, ScanReply reply) {
         Cached cached = new Cached(reply, clock.instant());
-        if (request.depth() != Depth.BRIEF) {
+        if (request.depth() == Depth.FULL || request.depth() == Depth.LIGHT) {
             last.put(request.node(), cached);
         }
         if (request.depth() == Depth.FULL) {

@@ -67,6 +67,7 @@ public final class Observer {
     }
 
     Behavior<Command> start(Depth depth) {
+        run.situation().awaited = Awaited.AWS;
         var replyTo = run.context().messageAdapter(ScanReply.class, GroupScanned::new);
         run.services().observing().groupScanner().tell(new Scan(draft.self(), depth, replyTo));
         return Behaviors.same();
@@ -82,6 +83,7 @@ public final class Observer {
     }
 
     private Behavior<Command> probe(List<Endpoint> peers) {
+        run.situation().awaited = Awaited.PEERS;
         for (Endpoint peer : peers) {
             boolean brief = recheck.isStatusEnough(peer.address(), draft.self(), draft.group());
             probers.probe(peer, id, brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL);
@@ -114,6 +116,7 @@ public final class Observer {
         if (needed.isEmpty()) {
             return readFiles();
         }
+        run.situation().awaited = Awaited.AWS;
         var replyTo = run.context().messageAdapter(LookUpReply.class, InstancesLookedUp::new);
         run.services()
                 .observing()
@@ -129,6 +132,7 @@ public final class Observer {
 
     /** Comes last: an empty data directory only counts as lost if it was empty after the members listed this node as started. */
     private Behavior<Command> readFiles() {
+        run.situation().awaited = Awaited.DISK;
         LocalFiles files = run.services().files();
         Optional<RevisionLimit> limit = draft.group().clusterTag().flatMap(ClusterTag::limit);
         return run.await(

@@ -10,6 +10,7 @@ import io.etcdaws.membership.round.Reconciler.BriefScanEnded;
 import io.etcdaws.membership.round.Reconciler.Command;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeersFileState;
@@ -21,32 +22,53 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Lets etcd start with this node's own data, without asking any peer. It asks AWS briefly, and usually starts even without an
+ * Lets etcd start with this node's own data, without asking any peer. It asks AWS for the group's tag, and starts even without an
  * answer. If the start is in doubt, the {@link Reconciler} tries a round first, and returns here if AWS fails.
  */
 record OwnDataStart(Run run) {
+    private static final Logger log = LoggerFactory.getLogger(OwnDataStart.class);
+
     /** AWS answers within half a second. Without a network, this delays the start of etcd. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    /** A long wait for the tag leaves this much of the run, to write the peers file. */
+    private static final Duration RESERVE = Duration.ofSeconds(3);
 
     /** The time for a reply is over. */
     private record Expired() {}
 
-    Behavior<Command> askForIdentity() {
-        Instant deadline = run.now().plus(LIMIT);
+    Behavior<Command> askForIdentity(Instant endOfRun) {
+        Duration longest = Duration.between(run.now(), endOfRun).minus(RESERVE);
+        Duration limit = waitsForTag() && longest.compareTo(LIMIT) > 0 ? longest : LIMIT;
+        Instant deadline = run.now().plus(limit);
+        run.situation().awaited = Awaited.METADATA;
         ActorRef<MetadataReader.Reply> replyTo = replyWithin(
-                LIMIT, Identified.class, self -> new BriefMetadataRead(self.map(Identified::node), deadline));
+                limit, Identified.class, self -> new BriefMetadataRead(self.map(Identified::node), deadline));
         run.services().metadata().tell(new MetadataReader.Read(replyTo));
         return Behaviors.same();
     }
 
     Behavior<Command> askForGroup(Node self, Instant deadline) {
         Duration left = Duration.between(run.now(), deadline);
+        run.situation().awaited = Awaited.AWS;
         ActorRef<GroupScanner.ScanReply> replyTo =
                 replyWithin(left, Scanned.class, scan -> new BriefScanEnded(self, scan.map(Scanned::group)));
-        run.services().observing().groupScanner().tell(new GroupScanner.Scan(self, Depth.BRIEF, replyTo));
+        Depth depth = waitsForTag() ? Depth.TAG : Depth.BRIEF;
+        run.services().observing().groupScanner().tell(new GroupScanner.Scan(self, depth, replyTo));
         return Behaviors.same();
+    }
+
+    private boolean waitsForTag() {
+        LocalFiles.Contents files = files();
+        return OwnData.waitsForTag(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly());
+    }
+
+    private LocalFiles.Contents files() {
+        return run.situation().files.orElseThrow();
     }
 
     /**
@@ -67,22 +89,50 @@ record OwnDataStart(Run run) {
         return run.context().spawnAnonymous(waiting).narrow();
     }
 
-    /** Empty if such a start is not known to be safe. */
-    Optional<Decision> decide(Optional<Node> self, LocalFiles.Contents files, boolean asksPeers) {
+    /** Empty if the peers must be asked first. */
+    Optional<Decision> decideWithoutPeers(Optional<Node> self) {
+        LocalFiles.Contents files = files();
+        Optional<OwnData.Known> known = known(
+                self,
+                OwnData.findDoubt(
+                        files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), run.situation().group));
+        Optional<Decision> decided = known.flatMap(this::decide);
+        if (decided.isEmpty()) {
+            known.flatMap(OwnData::whyPeersAreAsked)
+                    .ifPresent(why -> log.info(
+                            "this node needs AWS to ask its peers before etcd starts: {} (rule {})",
+                            why,
+                            Rule.START_WITH_OWN_DATA));
+        }
+        return decided;
+    }
+
+    /** A mere doubt no longer keeps etcd down once AWS has failed. Empty if the start is still not known to be safe. */
+    Optional<Decision> decideAfterFailure(Optional<Node> self) {
+        return known(self, Optional.empty()).flatMap(this::decide);
+    }
+
+    /** Empty without an instance id. */
+    private Optional<OwnData.Known> known(Optional<Node> self, Optional<String> doubt) {
+        LocalFiles.Contents files = files();
         Situation situation = run.situation();
         situation.instance = self.map(Node::id).or(files::machine);
-        Optional<Decision> decided = situation.instance.flatMap(instance -> {
+        return situation.instance.map(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
             Optional<ClusterTag> tag = situation.group.flatMap(Group::clusterTag);
-            var known = new OwnData.Known(
-                    instance, self, files.dataDirectory(), peersFile, files.storedCluster(), tag, asksPeers);
-            return OwnData.decideWithoutPeers(known, run.policy());
+            return new OwnData.Known(
+                    instance, self, files.dataDirectory(), peersFile, files.storedCluster(), tag, doubt);
         });
-        if (decided.isPresent() && situation.group.isEmpty()) {
+    }
+
+    private Optional<Decision> decide(OwnData.Known known) {
+        Optional<Decision> decided = OwnData.decideWithoutPeers(known, run.policy());
+        if (decided.isPresent() && run.situation().group.isEmpty()) {
             run.narrator()
                     .logObstacle("AWS has not described the group, so this node decides from its own files", run.now());
         }
         decided.ifPresent(decision -> run.narrator().logDecision(decision, run.now(), Optional.empty()));
+        run.situation().ownStart = decided;
         return decided;
     }
 }

@@ -9,7 +9,6 @@ import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.Recheck;
 import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -183,12 +182,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Optional<Node> self = Optional.empty();
     private boolean noticesRead;
 
-    /** Whether a full request for the metadata or the group is open. */
-    private boolean awaitsAws;
-
-    /** Whether the timeout has ended that wait. A late answer must not begin a round beside the start with own data. */
-    private boolean startsAfterTimeout;
-
     private Optional<Observer> observer = Optional.empty();
     private long observations;
     private Optional<Observe> request = Optional.empty();
@@ -257,7 +250,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(MembersCompared.class, voteChecks::onEnded)
                 // The end of the run.
                 .onMessage(Finish.class, finish -> rounds.finish())
-                .onMessage(TimedOut.class, timedOut -> onTimedOut())
+                .onMessage(TimedOut.class, timedOut -> rounds.timeOut())
                 .onSignal(
                         ChildFailed.class,
                         failed -> endWithBug(failed.getCause().toString()))
@@ -286,27 +279,13 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
     }
 
-    /** An AWS that is silent until the timeout counts like one that has failed. */
-    private Behavior<Command> onTimedOut() {
-        Optional<Decision> decided = awaitsAws && situation.group.isEmpty() ? decideWithoutAws() : Optional.empty();
-        if (decided.isPresent()) {
-            awaitsAws = false;
-            startsAfterTimeout = true;
-            run.timers().startSingleTimer(new TimedOut(), run.settings().timeout());
-            return enactor.carryOut(decided.get(), Map.of());
-        }
-        return self.isEmpty()
-                ? rounds.endRun(RunResult.timedOutUnidentified(run.settings().timeout()))
-                : rounds.timeOut();
-    }
-
     private boolean mayStartWithOwnData() {
         return !situation.settled && !run.isPlan() && run.policy().role() == Role.MEMBER;
     }
 
     private Behavior<Command> onDiskInspected(LocalFiles.Contents files) {
         situation.files = Optional.of(files);
-        return files.dataDirectory().holdsData() ? ownData.askForIdentity() : readMetadata();
+        return files.dataDirectory().holdsData() ? ownData.askForIdentity(deadline) : readMetadata();
     }
 
     private Behavior<Command> onBriefMetadataRead(BriefMetadataRead read) {
@@ -321,37 +300,30 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> startWithOwnDataOrAskPeers(Optional<Node> node) {
-        LocalFiles.Contents files = situation.files.orElseThrow();
-        boolean inDoubt = OwnData.isStartInDoubt(files.dataDirectory(), files.storedCluster(), situation.group);
-        return ownData.decide(node, files, files.etcdEndedEarly() || inDoubt)
+        return ownData.decideWithoutPeers(node)
                 .map(decided -> enactor.carryOut(decided, Map.of()))
                 .orElseGet(this::readMetadata);
     }
 
     /** Without AWS, etcd can still start with its own data. */
     private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
-        return decideWithoutAws()
+        return situation
+                .files
+                .filter(files -> mayStartWithOwnData())
+                .flatMap(files -> ownData.decideAfterFailure(self))
                 .map(decided -> enactor.carryOut(decided, Map.of()))
                 .orElseGet(() -> rounds.fail(failure));
     }
 
-    private Optional<Decision> decideWithoutAws() {
-        return situation
-                .files
-                .filter(files -> mayStartWithOwnData())
-                .flatMap(files -> ownData.decide(self, files, false));
-    }
-
     private Behavior<Command> readMetadata() {
-        awaitsAws = true;
+        situation.awaited = Awaited.METADATA;
         var replyTo = getContext().messageAdapter(MetadataReader.Reply.class, MetadataRead::new);
         services.metadata().tell(new MetadataReader.Read(replyTo));
         return Behaviors.same();
     }
 
     private Behavior<Command> onMetadataRead(MetadataRead read) {
-        awaitsAws = false;
-        return startsAfterTimeout ? this : read.reply().fold(this::onIdentified, this::onUnidentified);
+        return read.reply().fold(this::onIdentified, this::onUnidentified);
     }
 
     private Behavior<Command> onUnidentified(MetadataReader.MetadataFailed failed) {
@@ -401,13 +373,17 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             recheck = Recheck.NONE;
         }
         rounds.begin();
+        // A new try of the lock takes no time, so its holder keeps the blame.
+        if (situation.awaited != Awaited.LOCK) {
+            situation.awaited = Awaited.DISK;
+        }
         // Also loads the current certificates for the probes.
         return run.await(run.onDisk(RoundStart.after(rounds.observation(), run)::lockAndRead), LockTried::new);
     }
 
     private Behavior<Command> onLockTried(Optional<LocalFiles.Contents> files) {
-        situation.lockedOut = files.isEmpty();
-        if (situation.lockedOut) {
+        if (files.isEmpty()) {
+            situation.awaited = Awaited.LOCK;
             return rounds.waitFor("another etcd-aws process on this machine");
         }
         situation.files = files;
@@ -433,7 +409,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         if (withoutAws.isPresent()) {
             return observer().startWithoutAws(rounds.observation().orElseThrow().group(), withoutAws.get());
         }
-        awaitsAws = true;
         // A cluster that needed no change is only checked briefly.
         return observer().start(rounds.isConverged() ? Depth.LIGHT : Depth.FULL);
     }
@@ -443,10 +418,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onGroupScanned(GroupScanned scan) {
-        awaitsAws = false;
-        if (startsAfterTimeout) {
-            return this;
-        }
         return scan.reply().fold(observer()::onScanned, failed -> onAwsFailed(failed.failure()));
     }
 

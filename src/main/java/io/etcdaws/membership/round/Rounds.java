@@ -41,7 +41,7 @@ final class Rounds {
     private boolean urgent;
 
     /** For the message if the run times out. */
-    private String activity = "reading the instance metadata";
+    private String activity = "letting etcd start";
 
     private int actionsUnderWay;
     private boolean finishing;
@@ -213,10 +213,12 @@ final class Rounds {
         if (run.isPlan() && decision.isPresent()) {
             return endRun(RunResult.planned(decision.get()));
         }
-        if (run.situation().lockedOut && decision.isEmpty()) {
-            return endRun(RunResult.timedOutLocked(run.settings().timeout()));
-        }
-        return endRun(RunResult.timedOut(run.settings().timeout(), decision, activity));
+        Duration timeout = run.settings().timeout();
+        return endRun(run.situation()
+                .ownStart
+                .or(() -> decision)
+                .map(last -> RunResult.timedOut(timeout, last, activity))
+                .orElseGet(() -> RunResult.timedOutUndecided(timeout, run.situation().awaited)));
     }
 
     Behavior<Command> endRun(RunResult result) {

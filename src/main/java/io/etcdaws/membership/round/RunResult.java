@@ -39,31 +39,16 @@ public record RunResult(
         return new RunResult(ExitCode.BUG, "this is a bug, please report it: " + what);
     }
 
-    static RunResult timedOutUnidentified(Duration timeout) {
-        return new RunResult(ExitCode.METADATA, after(timeout) + "the instance metadata cannot be read");
+    static RunResult timedOutUndecided(Duration timeout, Awaited awaited) {
+        return new RunResult(awaited.exitCode, after(timeout) + awaited.problem);
     }
 
-    static RunResult timedOutLocked(Duration timeout) {
-        return new RunResult(
-                ExitCode.TIMED_OUT,
-                after(timeout)
-                        + "another etcd-aws process on this node holds the lock. Run this again when it has finished");
-    }
-
-    static RunResult timedOut(Duration timeout, Optional<Decision> last, String doing) {
-        if (last.orElse(null) instanceof Wait wait && wait.until() == Until.SAFE) {
+    static RunResult timedOut(Duration timeout, Decision last, String doing) {
+        if (last instanceof Wait wait && wait.until() == Until.SAFE) {
             return new RunResult(ExitCode.REFUSED, after(timeout) + refused(wait.reason(), wait.fix()));
         }
-        if (last.isEmpty()) {
-            // Probes of peers take seconds, so a first round can only wait for AWS.
-            return new RunResult(
-                    ExitCode.AWS,
-                    after(timeout)
-                            + "AWS did not answer which group this instance belongs to. Check the network to the AWS"
-                            + " endpoints, and the errors logged above");
-        }
-        Reason reason = last.get().reason();
-        String still = last.get() instanceof Wait wait ? "waiting for " + wait.waitingFor() : doing;
+        Reason reason = last.reason();
+        String still = last instanceof Wait wait ? "waiting for " + wait.waitingFor() : doing;
         return new RunResult(
                 ExitCode.TIMED_OUT,
                 after(timeout) + "still " + still + ". Last decision: " + reason.why() + " (rule " + reason.rule()

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Continuity.TagRefusal;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
@@ -23,8 +24,10 @@ final class Situation {
     /** The local files at the start of the last round. */
     Optional<LocalFiles.Contents> files = Optional.empty();
 
-    /** Whether another process had the local lock at the last try. */
-    boolean lockedOut;
+    Awaited awaited = Awaited.DISK;
+
+    /** The decision to start with own data, which no round has made. */
+    Optional<Decision> ownStart = Optional.empty();
 
     // The rules see the rest as part of Continuity, which explains it.
     Optional<Notice> notice = Optional.empty();

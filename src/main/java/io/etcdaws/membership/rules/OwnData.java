@@ -53,7 +53,7 @@ public final class OwnData {
      * @param node this node; empty if the instance metadata cannot be read
      * @param stored the cluster that the peers file describes
      * @param tag the group's tag; empty if there is none or AWS did not answer
-     * @param asksPeers whether the peers may know a reason against the start, as after an early exit of etcd
+     * @param doubt see {@link #findDoubt}
      */
     public record Known(
             InstanceId self,
@@ -62,12 +62,45 @@ public final class OwnData {
             PeersFileState peersFile,
             Optional<InitialCluster> stored,
             Optional<ClusterTag> tag,
-            boolean asksPeers) {}
+            Optional<String> doubt) {}
 
-    /** Whether the peers must be asked first: the group shuts down and has stopped this etcd, or the data may be of a second cluster. */
-    public static boolean isStartInDoubt(DataDirectory data, Optional<InitialCluster> stored, Optional<Group> group) {
-        return group.filter(it -> it.desiredCapacity() == 0).isPresent()
-                || SecondCluster.isPossible(data, stored, group.flatMap(Group::clusterTag));
+    /**
+     * Whether the node waits for the group's tag as long as it can, because only the tag shows that its data is not of a second cluster.
+     * After a failed start it asks its peers in any case.
+     */
+    public static boolean waitsForTag(DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed) {
+        return !lastStartFailed && SecondCluster.isPossible(data, stored, Optional.empty());
+    }
+
+    /**
+     * Why the peers may know a reason against the start.
+     *
+     * @param group empty if AWS has not answered
+     */
+    public static Optional<String> findDoubt(
+            DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed, Optional<Group> group) {
+        if (lastStartFailed) {
+            return Optional.of("the last start of etcd failed");
+        }
+        if (group.filter(it -> it.desiredCapacity() == 0).isPresent()) {
+            return Optional.of("the group shuts down");
+        }
+        return group.filter(it -> SecondCluster.isPossible(data, stored, it.clusterTag()))
+                .map(it -> "the data may belong to another cluster than the group's");
+    }
+
+    /** Empty if etcd can start without asking a peer. */
+    public static Optional<String> whyPeersAreAsked(Known known) {
+        if (ShortLog.isIn(known.data())) {
+            return Optional.of("the write-ahead log is short, so the other voters must have quorum");
+        }
+        if (known.data().writtenOn().isEmpty()) {
+            return Optional.of("nothing on the disk shows which instance wrote the data");
+        }
+        return known.tag()
+                .filter(tag -> mayBeReplaced(known.data(), tag))
+                .map(tag -> "by the group's tag, the cluster of this data may have been replaced")
+                .or(known::doubt);
     }
 
     /** Decides without asking a peer; empty if peers must be asked first. */
@@ -90,11 +123,7 @@ public final class OwnData {
                     "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
                     Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
         }
-        boolean mayBeReplaced = known.tag().stream().anyMatch(tag -> mayBeReplaced(known.data(), tag));
-        if (known.asksPeers()
-                || ShortLog.isIn(known.data())
-                || known.data().writtenOn().isEmpty()
-                || mayBeReplaced) {
+        if (whyPeersAreAsked(known).isPresent()) {
             return Optional.empty();
         }
         String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";

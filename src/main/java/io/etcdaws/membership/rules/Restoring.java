@@ -51,6 +51,10 @@ public final class Restoring {
     /** Time for an operator to log in again, and to repeat a command that was interrupted. */
     private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
 
+    /** An etcd that starts or stops during the probe looks the same as one that this node cannot read. */
+    private static final String FIX_OF_UNREADABLE =
+            "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX;
+
     private Restoring() {}
 
     // What every node does while a snapshot is restored.
@@ -261,7 +265,7 @@ public final class Restoring {
         Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
                 .filter(it -> it.mayBeQuorumOf(observation.group().expected().size()));
         if (running.isPresent()) {
-            return Optional.of(refuse(UnreadableMembers.FIX, running.get().why()));
+            return Optional.of(refuse(FIX_OF_UNREADABLE, running.get().why()));
         }
         // A node that rejects this one does not hang, and may well serve.
         return whyMostAreUnclear(observation)
@@ -270,7 +274,7 @@ public final class Restoring {
                         .flatMap(instance -> observation.etcdOn(instance).filter(Rejected.class::isInstance).stream()
                                 .map(state -> instance.id() + " " + state.describe()))
                         .findFirst()
-                        .map(rejection -> refuse(UnreadableMembers.FIX, why + ". " + rejection)));
+                        .map(rejection -> refuse(FIX_OF_UNREADABLE, why + ". " + rejection)));
     }
 
     /** Why the old cluster may be running out of this node's sight. A restore then requires that the operator gives up its data. */

@@ -79,12 +79,18 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         } catch (CredentialsException e) {
             return failed(ExitCode.CONFIGURATION, e);
         } catch (EtcdException e) {
-            return failed(ExitCode.ETCD_REFUSED, e);
+            return Report.NOTHING.failing(ExitCode.ETCD_REFUSED, e.detail() + adviceFor(e));
         } catch (AwsFailure e) {
             return failed(ExitCode.AWS, e);
         } catch (IOException e) {
             return Report.NOTHING.failing(e);
         }
+    }
+
+    private static String adviceFor(EtcdException failure) {
+        return failure.kind() == EtcdException.Kind.CONNECTION_REFUSED
+                ? ". No etcd listens there. Run etcd-aws status to see why, and what to do"
+                : "";
     }
 
     private static Report failed(ExitCode code, Exception failure) {

@@ -80,6 +80,7 @@ class AdviceIT extends RecordingTest {
         node.killEtcd();
         Spoiling.tearLog(node);
 
+        assertEnds(9, "No etcd listens there. Run etcd-aws status", node.run("snapshot", "save"));
         assertLacks(awaitStatus(node, "run on this node: " + RESTORE), "start etcd", "other nodes");
         restoreOn(node);
         assertSays(etcdctl(node, "get key4"), "kept");

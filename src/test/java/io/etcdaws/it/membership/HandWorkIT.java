@@ -95,6 +95,16 @@ class HandWorkIT extends WholeProgramTest {
         group.aws().failApis(action -> Outage.NO_ANSWER);
         assertEnds(0, "AWS has not described the group", node.run("--once", "--timeout", "15s"));
 
+        // etcd has not come up since. AWS then sends the tag late, and EC2 hangs.
+        calls.set(0);
+        group.aws()
+                .failApis(action -> calls.incrementAndGet() == 1 || action.equals("DescribeInstances")
+                        ? Outage.NO_ANSWER
+                        : Outage.NONE);
+        var late = node.run("--once", "--timeout", "15s");
+        assertEnds(5, "AWS did not answer all calls", late);
+        assertEnds(5, "before etcd starts: the last start of etcd failed", late);
+
         group.aws().failApis(action -> Outage.SERVER_ERROR);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(0, "AWS has not described the group", node.run("--once"));

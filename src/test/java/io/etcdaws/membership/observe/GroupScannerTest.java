@@ -112,6 +112,19 @@ class GroupScannerTest {
     }
 
     @Test
+    void theTagIsAskedForAgainAndNeverStandsInForAScan() {
+        scan(Depth.TAG);
+        glances.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));
+        time.timePasses(Duration.ofMillis(1001));
+        glances.next().answer().complete(GROUP);
+        asker.expectMessageClass(Scanned.class);
+
+        scan(Depth.LIGHT);
+        succeeds(GROWN);
+        rescans.expectNone();
+    }
+
+    @Test
     void aGlanceIsNotRetriedAndNeverStandsInForAScan() {
         scan(Depth.BRIEF);
         glances.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));

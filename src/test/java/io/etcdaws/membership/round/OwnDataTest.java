@@ -10,7 +10,6 @@ import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.rules.BootstrapId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
@@ -19,13 +18,11 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,47 +133,23 @@ final class OwnDataTest extends ReconcilerFixture {
         assertEquals(List.of(1, 1), List.of(files.trials, files.examinations));
     }
 
-    private void startFounderWhileAwsIsLate() {
-        List<PeerUrl> urls = List.of(new PeerUrl("http://10.0.0.1:2380", SELF.address(), 2380));
-        files.data = DataDirectory.of(BootstrapId.memberId(urls, "t"), BootstrapId.of(List.of(urls), "t"))
-                .writtenOn(SELF.id());
-        files.peersFile = Optional.of(Samples.PEERS_FILE.replace("2380", "2380,i-0000000b=http://10.0.0.2:2380"));
+    @Test
+    void afterAnEarlyExitItDoesNotStartAtTheTimeout() {
+        files.etcdEndedEarly = true;
         start();
-        aws.expectMessageClass(Scan.class);
         pass(Duration.ofSeconds(3));
-        assertEquals(List.of(), outcomes);
-    }
-
-    @Test
-    void dataThatFormedAClusterAloneWaitsForALateAnswerButStillStartsWithoutAws() {
-        startFounderWhileAwsIsLate();
-        identified();
-        scanFails(Kind.UNREACHABLE);
-        assertDone();
-    }
-
-    @Test
-    void itAlsoStartsIfAwsIsSilentUntilTheTimeoutAndIgnoresALaterAnswer() {
-        startFounderWhileAwsIsLate();
-        identified();
-        Scan open = aws.expectMessageClass(Scan.class);
-        List<Runnable> onDisk = new ArrayList<>();
-        disk = onDisk::add;
-        pass(TIMEOUT.minusSeconds(3));
-        open.replyTo().tell(new GroupScanner.Scanned(PAIR, clock.instant()));
-        assertEquals(List.of(), etcd.asked);
-        onDisk.get(0).run();
-        assertDone();
-    }
-
-    @Test
-    void itDoesNotStartAtTheTimeoutIfAnotherRunKeptItFromAskingAws() {
-        files.lockedByAnother = true;
-        startFounderWhileAwsIsLate();
         identified();
         pass(TIMEOUT);
-        assertEnded(ExitCode.TIMED_OUT, "another etcd-aws process on this node holds the lock");
+        assertEnded(ExitCode.AWS, "AWS did not answer");
         assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void aTimeoutDuringTheStartNamesWhatTookTheTime() {
+        files.peersFile = Optional.of(Samples.PEERS_FILE.replace("10.0.0.1", "10.0.0.99"));
+        startWithTag("c1");
+        pass(TIMEOUT);
+        assertEnded(ExitCode.TIMED_OUT, "still writing the peers file");
     }
 
     @Test

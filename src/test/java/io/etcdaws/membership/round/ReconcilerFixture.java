@@ -91,6 +91,7 @@ abstract class ReconcilerFixture {
     final List<RunResult> outcomes = new ArrayList<>();
 
     Executor disk = Runnable::run;
+    boolean readsNotices = true;
     boolean breakingChanger;
     boolean withChangeCommand;
     Optional<LastSnapshots.Saver> snapshots = Optional.empty();
@@ -148,7 +149,9 @@ abstract class ReconcilerFixture {
                 metadata.ref(),
                 subscriber -> {
                     notices = subscriber;
-                    subscriber.tell(new NoticeWatcher.Noticed(Optional.empty()));
+                    if (readsNotices) {
+                        subscriber.tell(new NoticeWatcher.Noticed(Optional.empty()));
+                    }
                     return Behaviors.empty();
                 },
                 new Observer.Inputs(aws.ref(), peer -> probers.apply(peer)),

@@ -249,13 +249,6 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void timesOutBeforeTheMetadataWereRead() {
-        spawn(Mode.ONCE);
-        pass(TIMEOUT);
-        assertEnded(ExitCode.METADATA, "cannot be read");
-    }
-
-    @Test
     void timesOutWhileTheMembershipIsChanged() {
         start(asJoiner());
         canBeWritten();

@@ -48,7 +48,13 @@ class OwnDataTest {
         DataDirectory data = Lines.data("member 1 of c1 written-on a");
         Function<Optional<ClusterTag>, Decision> withTag = tag -> OwnData.decideWithoutPeers(
                         new OwnData.Known(
-                                self, Optional.empty(), data, PeersFileState.CURRENT, Optional.empty(), tag, false),
+                                self,
+                                Optional.empty(),
+                                data,
+                                PeersFileState.CURRENT,
+                                Optional.empty(),
+                                tag,
+                                Optional.empty()),
                         scene.policy())
                 .orElseThrow();
 

@@ -177,7 +177,9 @@ class RestoringTest {
         var refusal = Restoring.mayBegin(scene.observation(), false).orElseThrow();
 
         assertTrue(refusal.reason().why().endsWith("i-0000000b gives no usable answer: certificate required"));
-        assertEquals(UnreadableMembers.FIX, refusal.fix());
+        assertEquals(
+                "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
+                refusal.fix());
     }
 
     @Test

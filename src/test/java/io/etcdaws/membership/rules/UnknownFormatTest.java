@@ -114,7 +114,7 @@ class UnknownFormatTest {
                 PeersFileState.CURRENT,
                 Optional.empty(),
                 Optional.of(ClusterTag.parse(tag)),
-                false);
+                Optional.empty());
         return OwnData.decideWithoutPeers(known, scene.policy());
     }
 }

@@ -46,7 +46,7 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
         return new ClientQuestion(version, version.thenCompose(clientPort::find).thenCompose(this::readMember));
     }
 
-    /** etcd may have started between the two questions. It opens its client port before its peer port answers, so a second refusal counts. */
+    /** etcd may have started between the two questions. It opens its client port before its peer port answers, so only a second refusal counts. */
     private CompletionStage<PeerState> combine(ClientFailure failed, ClusterInfo info) {
         return failed.why().kind() == Kind.CONNECTION_REFUSED && !info.forming()
                 ? askClientPort().orElse(again -> completedFuture(again.with(info)))

@@ -155,7 +155,7 @@ class SmallWorldsTest {
                     seen.peersFile(),
                     Optional.empty(),
                     seen.group().clusterTag(),
-                    false);
+                    Optional.empty());
             OwnData.decideWithoutPeers(known, world.policy)
                     .filter(decision -> !(decision instanceof Decision.Refuse))
                     .ifPresent(start -> noteBroken(DiskInvariants.brokenBy(start, world), start, world));

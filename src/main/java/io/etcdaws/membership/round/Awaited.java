@@ -1,0 +1,27 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.ExitCode;
+
+/** What a run needs next for its first decision. It gets the blame if the run times out before that. */
+enum Awaited {
+    DISK(
+            ExitCode.TIMED_OUT,
+            "the files and the data on this node were still being read. Raise --timeout, or check the disk"),
+    METADATA(
+            ExitCode.METADATA,
+            "the instance metadata cannot be read in that time. Raise --timeout, or check that this node reaches the metadata"),
+    LOCK(ExitCode.TIMED_OUT, Describe.LOCKED_OUT),
+    AWS(
+            ExitCode.AWS,
+            "AWS did not answer all calls in that time. Raise --timeout, or check the network to the endpoints of Auto Scaling and EC2"),
+    PEERS(ExitCode.TIMED_OUT, "this node was still asking etcd on the nodes of the group. Raise --timeout");
+
+    final ExitCode exitCode;
+    final String problem;
+
+    Awaited(ExitCode exitCode, String problem) {
+        this.exitCode = exitCode;
+        this.problem = problem;
+    }
+}
