@@ -96,7 +96,8 @@ final class SimulationTest {
     @CsvSource({
         "229005518, INTERRUPTED_AT_ROOT_VOLUME",
         "229030564, OUTSIDE_THE_GROUP",
-        "229034050, LAST_SNAPSHOT_DELETED"
+        "229034050, LAST_SNAPSHOT_DELETED",
+        "613022490, WRITE_DURING_RESTORE"
     })
     void whatANodeCannotKnowIsCountedAsAnExcuse(long seed, String excuse) {
         List<String> told = new ArrayList<>();

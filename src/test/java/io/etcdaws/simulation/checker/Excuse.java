@@ -33,6 +33,8 @@ public enum Excuse {
     LOSS_DURING_RELOAD,
     /** A node got no answer from AWS in time, and started the data of a replaced cluster. See "Restores". */
     AWS_UNREACHABLE,
+    /** The other nodes accepted a write after a restore with {@code --accept-data-loss} had tagged the group. See "Restores". */
+    WRITE_DURING_RESTORE,
     /** The program could not read etcd's data directory. See "Disks and copies". */
     UNKNOWN_DATA_DIRECTORY,
     /** etcd started without one-shot mode. See "Disks and copies". */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -154,8 +155,12 @@ public final class LossCostsSeconds extends Invariant {
                 Excuse.FIRST_SNAPSHOT_TOO_RECENT, first != null && write.steadyAt - first < RECORDED_AFTER);
     }
 
-    /** Checks the data that a restore puts in place. */
-    public void placed(Entry restored, Predicate<Write> accepted) {
+    /**
+     * Checks the data that a restore puts in place.
+     *
+     * @param uncheckedSince when the group was tagged, if the operator gave {@code --accept-data-loss}
+     */
+    public void placed(Entry restored, SimulatedInstance here, Predicate<Write> accepted, OptionalLong uncheckedSince) {
         Map<String, String> values = restored.state().keys().values();
         List<Kept> lost = kept.stream().filter(it -> !isBack(it.write, values)).toList();
         Predicate<Kept> inBackup = inBackup();
@@ -164,7 +169,11 @@ public final class LossCostsSeconds extends Invariant {
                 Optional<String> keeper = inBackup.test(one)
                         ? Optional.of("the backup must have")
                         : survivorWith(one.entry).map(it -> it + " has");
-                keeper.ifPresent(it -> world.fail(violated("the restored data lacks " + one.write + ", which " + it)));
+                boolean unseen = one.at > uncheckedSince.orElse(Long.MAX_VALUE)
+                        && here.setAside.stream().noneMatch(data -> data.hasApplied(one.entry));
+                keeper.filter(it -> !world.excuses(Excuse.WRITE_DURING_RESTORE, unseen))
+                        .ifPresent(
+                                it -> world.fail(violated("the restored data lacks " + one.write + ", which " + it)));
             }
         }
         world.coverage.acted(

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -216,7 +217,9 @@ public final class RestoreRun extends SimulatedPorts {
             world.firstRestores.placed(machine);
         }
         world.moments.placed(data);
-        world.losses.placed(Objects.requireNonNull(data.committed), machine.unfinished.orElse(intent)::acceptsLossOf);
+        Intent begun = machine.unfinished.orElse(intent);
+        OptionalLong uncheckedSince = begun.request.acceptsLoss() ? OptionalLong.of(taggedAt) : OptionalLong.empty();
+        world.losses.placed(Objects.requireNonNull(data.committed), machine, begun::acceptsLossOf, uncheckedSince);
     }
 
     public void kill() {
