@@ -45,9 +45,12 @@ record OwnDataStart(Run run) {
         Duration longest = Duration.between(run.now(), endOfRun).minus(RESERVE);
         Duration limit = waitsForTag() && longest.compareTo(LIMIT) > 0 ? longest : LIMIT;
         Instant deadline = run.now().plus(limit);
+        // Without an id from the hardware, late metadata leads to a round, which is safer than a shorter wait for the
+        // tag.
+        Duration forIdentity = files().machine().isPresent() ? limit : LIMIT;
         run.situation().awaited = Awaited.METADATA;
         ActorRef<MetadataReader.Reply> replyTo = replyWithin(
-                limit, Identified.class, self -> new BriefMetadataRead(self.map(Identified::node), deadline));
+                forIdentity, Identified.class, self -> new BriefMetadataRead(self.map(Identified::node), deadline));
         run.services().metadata().tell(new MetadataReader.Read(replyTo));
         return Behaviors.same();
     }
@@ -96,20 +99,26 @@ record OwnDataStart(Run run) {
                 self,
                 OwnData.findDoubt(
                         files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), run.situation().group));
-        Optional<Decision> decided = known.flatMap(this::decide);
-        if (decided.isEmpty()) {
+        Optional<Decision> decided = known.flatMap(it -> OwnData.decideWithoutPeers(it, run.policy()));
+        // Periodic mode usually finds etcd running.
+        if (decided.isEmpty() && !run.isPeriodic()) {
             known.flatMap(OwnData::whyPeersAreAsked)
                     .ifPresent(why -> log.info(
                             "this node needs AWS to ask its peers before etcd starts: {} (rule {})",
                             why,
                             Rule.START_WITH_OWN_DATA));
         }
-        return decided;
+        return announce(decided);
     }
 
     /** A mere doubt no longer keeps etcd down once AWS has failed. Empty if the start is still not known to be safe. */
-    Optional<Decision> decideAfterFailure(Optional<Node> self) {
-        return known(self, Optional.empty()).flatMap(this::decide);
+    Optional<Decision> decideAfter(RunResult failure, Optional<Node> self) {
+        Optional<Decision> decided =
+                known(self, Optional.empty()).flatMap(it -> OwnData.decideWithoutPeers(it, run.policy()));
+        if (decided.isPresent()) {
+            log.warn("this node cannot ask its peers: {}", failure.message());
+        }
+        return announce(decided);
     }
 
     /** Empty without an instance id. */
@@ -125,8 +134,7 @@ record OwnDataStart(Run run) {
         });
     }
 
-    private Optional<Decision> decide(OwnData.Known known) {
-        Optional<Decision> decided = OwnData.decideWithoutPeers(known, run.policy());
+    private Optional<Decision> announce(Optional<Decision> decided) {
         if (decided.isPresent() && run.situation().group.isEmpty()) {
             run.narrator()
                     .logObstacle("AWS has not described the group, so this node decides from its own files", run.now());

@@ -310,7 +310,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return situation
                 .files
                 .filter(files -> mayStartWithOwnData())
-                .flatMap(files -> ownData.decideAfterFailure(self))
+                .flatMap(files -> ownData.decideAfter(failure, self))
                 .map(decided -> enactor.carryOut(decided, Map.of()))
                 .orElseGet(() -> rounds.fail(failure));
     }

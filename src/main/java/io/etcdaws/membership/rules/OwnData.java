@@ -80,7 +80,7 @@ public final class OwnData {
     public static Optional<String> findDoubt(
             DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed, Optional<Group> group) {
         if (lastStartFailed) {
-            return Optional.of("the last start of etcd failed");
+            return Optional.of("the last start of etcd may have failed");
         }
         if (group.filter(it -> it.desiredCapacity() == 0).isPresent()) {
             return Optional.of("the group shuts down");
@@ -100,6 +100,9 @@ public final class OwnData {
         return known.tag()
                 .filter(tag -> mayBeReplaced(known.data(), tag))
                 .map(tag -> "by the group's tag, the cluster of this data may have been replaced")
+                .or(() -> known.tag()
+                        .filter(tag -> namesAnother(tag, known.data()))
+                        .map(tag -> "the group's tag names another cluster than that of this data"))
                 .or(known::doubt);
     }
 
@@ -179,6 +182,10 @@ public final class OwnData {
                 FIX_WITHOUT_LOG,
                 Rule.REFUSE_DATA_WITHOUT_LOG.because(
                         "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
+    }
+
+    private static boolean namesAnother(ClusterTag tag, DataDirectory data) {
+        return tag.hasId() && data.cluster().filter(own -> !tag.names(own)).isPresent();
     }
 
     private static boolean mayBeReplaced(DataDirectory data, ClusterTag tag) {

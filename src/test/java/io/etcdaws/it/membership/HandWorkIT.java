@@ -78,6 +78,11 @@ class HandWorkIT extends WholeProgramTest {
         group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
         assertEnds(7, "etcd-aws snapshot restore FILE --replace", node.run("--once"));
 
+        group.aws().failApis(action -> action.equals("DescribeInstances") ? Outage.SERVER_ERROR : Outage.NONE);
+        node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
+        assertEnds(5, "the group's tag names another cluster", node.run("--once"));
+        group.aws().failApis(action -> Outage.NONE);
+
         group.node(0).killEtcd();
         node.onceSucceeds();
         assertEquals(0, node.dataSetAside());
@@ -103,7 +108,7 @@ class HandWorkIT extends WholeProgramTest {
                         : Outage.NONE);
         var late = node.run("--once", "--timeout", "15s");
         assertEnds(5, "AWS did not answer all calls", late);
-        assertEnds(5, "before etcd starts: the last start of etcd failed", late);
+        assertEnds(5, "before etcd starts: the last start of etcd may have failed", late);
 
         group.aws().failApis(action -> Outage.SERVER_ERROR);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");

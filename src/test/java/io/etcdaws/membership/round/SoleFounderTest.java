@@ -7,6 +7,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
+import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.rules.BootstrapId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -45,6 +46,28 @@ final class SoleFounderTest extends ReconcilerFixture {
         start();
         sendTagLate("c2");
         identified();
+        pass(TIMEOUT);
+        assertEnded(ExitCode.AWS, "AWS did not answer");
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void staysDownIfAwsFailsAfterItsTagNamedAnotherCluster() {
+        start();
+        sendTagLate("c2");
+        identified();
+        scanFails(Kind.DENIED);
+        assertEnded(ExitCode.AWS, "DENIED");
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void staysDownAtTheTimeoutIfOnlyLateMetadataNamesTheInstance() {
+        spawn(Mode.ONCE);
+        metadata.expectMessageClass(MetadataReader.Read.class);
+        pass(Duration.ofSeconds(3));
+        identified();
+        assertEquals(Depth.FULL, aws.expectMessageClass(Scan.class).depth());
         pass(TIMEOUT);
         assertEnded(ExitCode.AWS, "AWS did not answer");
         assertEquals(List.of(), files.done);
