@@ -118,6 +118,7 @@ final class RestoreSimulationTest {
         "229010608, the etcd of the restoring node hangs during the plan and accepts a write later",
         "229025396, the clock of the store jumps between a disputed snapshot and the verdict",
         "229041650, a member whose revision is far ahead saves a snapshot while a client writes",
+        "613044616, the clock of a new cluster's first recorder is behind",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

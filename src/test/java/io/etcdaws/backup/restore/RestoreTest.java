@@ -177,6 +177,19 @@ class RestoreTest extends RestoreFixture {
     }
 
     @Test
+    void itAlsoNeedsAProofIfTheClockOfThatClustersRecorderWasBehind() throws Exception {
+        SnapshotId before = store("etcd", "c1/2026-01-01T000000Z", 8);
+        store("etcd", "c2/2026-01-01T020000Z", 19);
+        fake.snapshots
+                .orElseThrow()
+                .changesOf(new ClusterId(0xc2))
+                .write(new ChangeFile(20, 30, before.at().minusSeconds(60), 0, false), file -> file.write(1));
+        until = Moment.at(before.at().plusSeconds(3600));
+
+        assertRefused("cannot prove which revision", "latest");
+    }
+
+    @Test
     void aCancelledRestorePutsTheDataBack() throws IOException {
         fake.othersConfirm = false;
         fake.othersCancel = true;

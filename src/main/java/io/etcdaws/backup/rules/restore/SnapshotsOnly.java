@@ -51,8 +51,15 @@ public final class SnapshotsOnly {
                         .filter(it -> it.isOf(cluster))
                         .max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
                 .filter(last -> later.stream().anyMatch(it -> it.cluster().equals(last.cluster()))
-                        || recordedSince.values().stream().noneMatch(last.at()::isBefore))
+                        || !mayBeFollowedByRecording(last, later, recordedSince))
                 .map(last ->
                         new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
+    }
+
+    /** The time of a cluster's first changes comes from its recorder, whose clock may be behind. So its later snapshots count, too. */
+    private static boolean mayBeFollowedByRecording(
+            DataVersion last, Set<DataVersion> later, Map<ClusterId, Instant> recordedSince) {
+        return recordedSince.values().stream().anyMatch(last.at()::isBefore)
+                || later.stream().flatMap(it -> it.cluster().stream()).anyMatch(recordedSince::containsKey);
     }
 }
