@@ -97,7 +97,8 @@ final class SimulationTest {
         "229005518, INTERRUPTED_AT_ROOT_VOLUME",
         "229030564, OUTSIDE_THE_GROUP",
         "229034050, LAST_SNAPSHOT_DELETED",
-        "613022490, WRITE_DURING_RESTORE"
+        "613022490, WRITE_DURING_RESTORE",
+        "613037490, CHANGE_DURING_LOOK_UP"
     })
     void whatANodeCannotKnowIsCountedAsAnExcuse(long seed, String excuse) {
         List<String> told = new ArrayList<>();

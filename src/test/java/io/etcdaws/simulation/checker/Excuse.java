@@ -23,6 +23,8 @@ public enum Excuse {
     RECENT_CHANGE,
     /** A member seemed to be down, because its answer was lost or late. See "What a node cannot know". */
     LOST_PROBE,
+    /** The members changed while a joining node repeated a call to EC2, so etcd refused its peers file once. See "What a node cannot know". */
+    CHANGE_DURING_LOOK_UP,
     /** The process was frozen after its last check. See "What a node cannot know". */
     PAUSED_PROGRAM,
     /** A pause ended early on a node whose clock was ahead. See "What a node cannot know". */

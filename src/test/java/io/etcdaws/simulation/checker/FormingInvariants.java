@@ -310,6 +310,7 @@ public record FormingInvariants(Simulation world) {
                             changedAt >= since || foreign.stream().anyMatch(peer -> peer.startedAt >= since))
                     || world.excusedBy.faultSince(since)
                     || world.excusedBy.pause(program, since)
+                    || world.excuses(Excuse.CHANGE_DURING_LOOK_UP, program.repeatedLookUpAt(changedAt))
                     || world.excusedBy.unseenDiskFault(program.machine)
                     || (hadFile.contains(program.machine) && world.excusedBy.unknownDataDirectory())
                     || (!foreign.isEmpty() && world.excusedBy.lostProbe(program, since))

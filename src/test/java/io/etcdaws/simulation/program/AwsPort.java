@@ -92,6 +92,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
 
     @Override
     public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+        program.looksUp();
         return call("ec2:DescribeInstances", () -> find(ids, addresses), true);
     }
 

@@ -94,6 +94,8 @@ public final class Program {
     private long pause;
     private long pausedAt = VirtualTime.NEVER;
     private long missedAt = VirtualTime.NEVER;
+    private long firstLookUpAt = VirtualTime.NEVER;
+    private long lastLookUpAt = VirtualTime.NEVER;
     private Set<Guard> firedBefore = Set.of();
 
     /** When the current or most recent round began. */
@@ -332,6 +334,18 @@ public final class Program {
         if (machine.lockedBy == this) {
             machine.lockedBy = null;
         }
+    }
+
+    void looksUp() {
+        lastLookUpAt = world.time.now();
+        if (firstLookUpAt < roundBegan) {
+            firstLookUpAt = lastLookUpAt;
+        }
+    }
+
+    /** Whether this round was repeating a call to EC2 at that moment, after it had probed its peers. */
+    public boolean repeatedLookUpAt(long moment) {
+        return firstLookUpAt >= roundBegan && firstLookUpAt <= moment && moment < lastLookUpAt;
     }
 
     /** Records that lost or late messages hid an etcd that would have answered. */
