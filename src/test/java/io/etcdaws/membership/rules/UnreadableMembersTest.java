@@ -44,7 +44,7 @@ class UnreadableMembersTest {
     void aRestoreNeedsReplaceIfAQuorumMayRun() {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
-                UnreadableMembers.FIX,
+                "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
                 Restoring.mayBegin(alone, false).orElseThrow().fix());
         assertEquals(Optional.empty(), Restoring.mayBegin(alone, true));
 
