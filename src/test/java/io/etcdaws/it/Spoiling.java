@@ -32,11 +32,11 @@ public final class Spoiling {
         overwrite(log(node), writtenBytes(log(node)) / 1024 * 512L, new byte[4096]);
     }
 
-    /** etcd reserves its log with zeros. */
-    public static int writtenBytes(Path log) {
-        byte[] content = assertDoesNotThrow(() -> Files.readAllBytes(log));
+    /** etcd reserves its log with zeros. A kill can leave a new file empty. */
+    public static int writtenBytes(Path file) {
+        byte[] content = assertDoesNotThrow(() -> Files.readAllBytes(file));
         int end = content.length;
-        while (content[end - 1] == 0) {
+        while (end > 0 && content[end - 1] == 0) {
             end--;
         }
         return end;
