@@ -166,13 +166,25 @@ public record RevisionFinder(Snapshots store, List<Snapshot> snapshots, Instant 
     }
 
     private String describe(String side, ClusterId cluster, Evidence moment) {
-        return ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS)
-                + ": --revision " + moment.revision()
-                + trusted(cluster)
-                        .filter(it -> it.revision() == moment.revision()
-                                && !it.readBy().isAfter(moment.at()))
-                        .findFirst()
-                        .map(it -> " (snapshot " + it.id() + ")")
-                        .orElse(" (cluster " + cluster + ")");
+        String text =
+                ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ": ";
+        Optional<Snapshot> snapshot = trusted(cluster)
+                .filter(it -> it.revision() == moment.revision() && !it.readBy().isAfter(moment.at()))
+                .findFirst();
+        if (isNewest(cluster)) {
+            return text + "--revision " + moment.revision()
+                    + snapshot.map(it -> " (snapshot " + it.id() + ")").orElse(" (cluster " + cluster + ")");
+        }
+        return text + "revision " + moment.revision() + " of the earlier cluster " + cluster
+                + snapshot.map(it -> ". To choose it, give the snapshot " + it.id() + " instead of latest and --at")
+                        .orElse(". --revision would prefer the newest cluster");
+    }
+
+    /** Each cluster counts its own revisions, and {@code --revision} prefers the newest cluster. */
+    private boolean isNewest(ClusterId cluster) {
+        List<DataVersion> versions = snapshots.stream().map(Snapshot::version).toList();
+        return serving.map(Confirmed::cluster)
+                .or(() -> DataVersion.newestCluster(versions, Optional.empty()))
+                .equals(Optional.of(cluster));
     }
 }

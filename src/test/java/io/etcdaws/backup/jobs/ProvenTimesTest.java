@@ -8,6 +8,7 @@ import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,6 +121,18 @@ class ProvenTimesTest {
         Snapshot confirmed = saveSnapshot(true);
         assertProven(quiet);
         assertEquals(Set.of(cutOff.version(), confirmed.version()), prove(quiet).later());
+    }
+
+    @Test
+    void doesNotOfferARevisionOfAnEarlierClusterAsAnOption() throws Exception {
+        write(3);
+        Instant quiet = idle(60);
+        Optional<Confirmed> later = Optional.of(new Confirmed(ClusterId.parseHex("c2"), 9));
+        RevisionFinder finder = new RevisionFinder(
+                cluster.snapshots, cluster.snapshots.catalog().readable(), cluster.clock.instant(), later);
+        String why = assertThrows(RevisionFinder.Unproven.class, () -> finder.prove(quiet, Duration.ZERO, line -> {}))
+                .getMessage();
+        assertTrue(why.contains(": revision 4 of the earlier cluster ") && !why.contains("--revision 4"), why);
     }
 
     @Test
