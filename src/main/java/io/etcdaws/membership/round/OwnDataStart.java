@@ -111,7 +111,7 @@ record OwnDataStart(Run run) {
         return announce(decided);
     }
 
-    /** A mere doubt no longer keeps etcd down once AWS has failed. Empty if the start is still not known to be safe. */
+    /** Once AWS has failed, a doubt alone no longer keeps etcd down. Empty if the start is still not known to be safe. */
     Optional<Decision> decideAfter(RunResult failure, Optional<Node> self) {
         Optional<Decision> decided =
                 known(self, Optional.empty()).flatMap(it -> OwnData.decideWithoutPeers(it, run.policy()));

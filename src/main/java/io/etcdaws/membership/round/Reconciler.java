@@ -418,6 +418,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onGroupScanned(GroupScanned scan) {
+        // If this round fails, the start with own data must still heed the tag.
+        situation.group = situation.group.or(() -> scan.reply().groupSeen());
         return scan.reply().fold(observer()::onScanned, failed -> onAwsFailed(failed.failure()));
     }
 

@@ -65,9 +65,18 @@ public final class AwsGroupSource implements GroupSource {
         autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
         return groups(node)
                 .find()
-                .thenCompose(group ->
-                        instances(node).byId(group.instanceIds()).thenApply(found -> withDetails(group, found)))
+                .thenCompose(group -> askEc2(node, group))
                 .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
+    }
+
+    private CompletionStage<Group> askEc2(Node node, Group group) {
+        return instances(node)
+                .byId(group.instanceIds())
+                .thenApply(found -> withDetails(group, found))
+                .exceptionally(failure -> {
+                    throw AwsFailure.from(InstanceSearch.DESCRIBE_INSTANCES, failure)
+                            .after(group);
+                });
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
+import io.etcdaws.membership.observe.GroupScanner.ScanReply;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.rules.BootstrapId;
 import io.etcdaws.model.ClusterTag;
@@ -14,11 +15,13 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -109,12 +112,42 @@ final class SoleFounderTest extends ReconcilerFixture {
         assertStarted();
     }
 
+    @Test
+    void staysDownAfterAFailedStartIfOnlyAFailedScanShowsTheTag() {
+        askPeersWithoutTag().tell(failedAfter("c2"));
+        assertEnded(ExitCode.AWS, "EC2 is down");
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void startsIfAFailedScanShowsItsOwnCluster() {
+        askPeersWithoutTag().tell(failedAfter(OWN_CLUSTER));
+        assertStarted();
+    }
+
+    private ActorRef<ScanReply> askPeersWithoutTag() {
+        files.etcdEndedEarly = true;
+        start();
+        aws.expectMessageClass(Scan.class);
+        pass(Duration.ofSeconds(3));
+        identified();
+        return aws.expectMessageClass(Scan.class).replyTo();
+    }
+
+    private static ScanReply failedAfter(String tag) {
+        return new GroupScanner.ScanFailed(
+                AwsFailure.of(Kind.DENIED, "EC2 is down").after(tagged(tag)));
+    }
+
+    private static Group tagged(String tag) {
+        return new Group("etcd", 2, List.of(), Optional.of(ClusterTag.parse(tag)));
+    }
+
     private void sendTagLate(String tag) {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(Depth.TAG, scan.depth());
         expectPause(Duration.ofSeconds(10));
-        Group group = new Group("etcd", 2, List.of(), Optional.of(ClusterTag.parse(tag)));
-        scan.replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
+        scan.replyTo().tell(new GroupScanner.Scanned(tagged(tag), clock.instant()));
     }
 
     private void assertStarted() {
