@@ -131,7 +131,7 @@ class ProvenTimesTest {
         RevisionFinder finder = new RevisionFinder(
                 cluster.snapshots, cluster.snapshots.catalog().readable(), cluster.clock.instant(), later);
         String why = assertThrows(RevisionFinder.Unproven.class, () -> finder.prove(quiet, Duration.ZERO, line -> {}))
-                .getMessage();
+                .toString();
         assertTrue(why.contains(": revision 4 of the earlier cluster ") && !why.contains("--revision 4"), why);
     }
 
