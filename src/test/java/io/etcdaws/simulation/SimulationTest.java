@@ -148,6 +148,11 @@ final class SimulationTest {
     }
 
     @Test
+    void aMajorityThatArisesWhileASnapshotIsSavedMarksItAsSuspect() {
+        assertHolds(Plan.of(614001480, 1, 7));
+    }
+
+    @Test
     void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
         assertHolds(new Plan(
                 5480132761104921085L,

@@ -74,18 +74,38 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(true);
     }
 
-    /** The same for a newer list of members than the view's, and one member is asked first. Empty unless two voters serve. */
+    /**
+     * The same for a newer list of members than the view's, and one member is asked first. Empty unless two voters serve. If no majority
+     * decides a dispute, that member is asked for the list again, because one voter more or less can decide it.
+     */
     public Optional<Comparison> withPresentMembers(
             Observation seen, ClusterView view, List<Member> members, MemberId first) {
+        Optional<Comparison> result = withMembers(seen, view, members, first);
+        return result.stream()
+                .flatMap(it -> it.disputing().stream())
+                .filter(it -> it.id().equals(first))
+                .findFirst()
+                .map(it -> probe(seen.addressOf(it, view.id()).orElseThrow()))
+                .filter(it -> it.reportedCluster().equals(Optional.of(view.id())))
+                .map(PeerState::reportedMembers)
+                .filter(present -> !present.equals(members))
+                .flatMap(present -> withMembers(seen, view, present, first))
+                .or(() -> result);
+    }
+
+    private Optional<Comparison> withMembers(Observation seen, ClusterView view, List<Member> members, MemberId first) {
         Map<Address, PeerState> peers = new HashMap<>(seen.peers());
         members.stream()
                 .filter(it -> it.voter() && view.find(it.id()).isEmpty())
                 .map(it -> it.peerUrls().get(0).host())
-                .forEach(address -> peers.put(
-                        address, EtcdException.await(client.probe(endpoints.apply(address), PROBE_DEADLINE))));
+                .forEach(address -> peers.put(address, probe(address)));
         return Optional.of(view.withMembers(members, peers))
                 .filter(ComparisonSchedule::hasPair)
                 .map(present -> untilMajority(seen.with(peers), present, first));
+    }
+
+    private PeerState probe(Address address) {
+        return EtcdException.await(client.probe(endpoints.apply(address), PROBE_DEADLINE));
     }
 
     private Comparison untilMajority(Observation seen, ClusterView view, MemberId first) {
