@@ -240,11 +240,12 @@ public final class EtcdData implements ReplaceableData {
         return InstanceId.fromName(readNote().trim()).isPresent();
     }
 
-    /** Whether the latest state that etcd has saved holds keys of the v2 API, which only releases before 3.6 read. */
+    /** Whether the latest state that etcd has saved holds keys of the v2 API, which only releases before 3.6 read. A kill can leave an empty file. */
     public boolean hasV2Keys() {
         try (Stream<Path> states = Files.list(member.resolve("snap"))) {
-            Optional<Path> latest =
-                    states.filter(file -> file.toString().endsWith(".snap")).max(Comparator.naturalOrder());
+            Optional<Path> latest = states.filter(file ->
+                            file.toString().endsWith(".snap") && file.toFile().length() > 0)
+                    .max(Comparator.naturalOrder());
             return latest.isPresent() && contains(latest.get(), "\"Path\":\"/1/");
         } catch (IOException e) {
             return false;

@@ -186,6 +186,9 @@ final class EtcdDataTest {
         Files.writeString(states.resolve("0000000000000002-0000000000000005.snap"), "{\"Path\":\"/1/app\"}");
         assertTrue(data.hasV2Keys());
 
+        Files.createFile(states.resolve("0000000000000002-0000000000000007.snap"));
+        assertTrue(data.hasV2Keys());
+
         Files.writeString(states.resolve("0000000000000002-000000000000000a.snap"), "{\"Path\":\"/1\"}");
         assertFalse(data.hasV2Keys());
     }
