@@ -37,11 +37,6 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
 
     public sealed interface ScanReply {
         <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed);
-
-        /** What Auto Scaling has answered, even if EC2 has then failed. */
-        default Optional<Group> groupSeen() {
-            return fold(it -> Optional.of(it.group()), it -> it.failure().group());
-        }
     }
 
     public sealed interface LookUpReply {

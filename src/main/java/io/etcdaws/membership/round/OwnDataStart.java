@@ -8,6 +8,7 @@ import io.etcdaws.membership.observe.MetadataReader.Identified;
 import io.etcdaws.membership.round.Reconciler.BriefMetadataRead;
 import io.etcdaws.membership.round.Reconciler.BriefScanEnded;
 import io.etcdaws.membership.round.Reconciler.Command;
+import io.etcdaws.membership.round.Reconciler.TagRead;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -62,6 +63,14 @@ record OwnDataStart(Run run) {
                 replyWithin(left, Scanned.class, scan -> new BriefScanEnded(self, scan.map(Scanned::group)));
         Depth depth = waitsForTag() ? Depth.TAG : Depth.BRIEF;
         run.services().observing().groupScanner().tell(new GroupScanner.Scan(self, depth, replyTo));
+        return Behaviors.same();
+    }
+
+    /** Precedes a round if no tag has arrived yet. A round also needs EC2. If only that fails, the tag can still forbid the start. */
+    Behavior<Command> askForTag(Node self) {
+        run.situation().awaited = Awaited.AWS;
+        var replyTo = run.context().messageAdapter(GroupScanner.ScanReply.class, TagRead::new);
+        run.services().observing().groupScanner().tell(new GroupScanner.Scan(self, Depth.TAG, replyTo));
         return Behaviors.same();
     }
 

@@ -74,6 +74,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                     NoticesRead,
                     RoundDue,
                     LockTried,
+                    TagRead,
                     GroupScanned,
                     PeerProbed,
                     ProberStopped,
@@ -114,6 +115,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** The local files at the start of a round; empty if another process has the lock. */
     record LockTried(Completion<Optional<LocalFiles.Contents>> files) implements Command {}
+
+    record TagRead(GroupScanner.ScanReply reply) implements Command {}
 
     record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
 
@@ -237,6 +240,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(Observe.class, this::onObserve)
                 .onMessage(RoundDue.class, due -> onRoundDue())
                 .onMessage(LockTried.class, tried -> withFiles(tried.files(), this::onLockTried))
+                .onMessage(TagRead.class, read -> read.reply().fold(this::onTagRead, it -> onAwsFailed(it.failure())))
                 .onMessage(GroupScanned.class, this::onGroupScanned)
                 .onMessage(PeerProbed.class, probed -> observer().onProbed(probed.result()))
                 .onMessage(ProberStopped.class, stopped -> observer().onProberStopped(stopped.peer()))
@@ -373,7 +377,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             recheck = Recheck.NONE;
         }
         rounds.begin();
-        // A new try of the lock takes no time, so its holder keeps the blame.
+        // Trying the lock again takes no time, so a timeout still names the lock.
         if (situation.awaited != Awaited.LOCK) {
             situation.awaited = Awaited.DISK;
         }
@@ -387,6 +391,13 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             return rounds.waitFor("another etcd-aws process on this machine");
         }
         situation.files = files;
+        boolean needsTag =
+                mayStartWithOwnData() && files.get().dataDirectory().holdsData() && situation.group.isEmpty();
+        return needsTag ? ownData.askForTag(self.orElseThrow()) : observe(Optional.empty());
+    }
+
+    private Behavior<Command> onTagRead(GroupScanner.Scanned scanned) {
+        situation.group = Optional.of(scanned.group());
         return observe(Optional.empty());
     }
 
@@ -418,8 +429,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onGroupScanned(GroupScanned scan) {
-        // If this round fails, the start with own data must still heed the tag.
-        situation.group = situation.group.or(() -> scan.reply().groupSeen());
         return scan.reply().fold(observer()::onScanned, failed -> onAwsFailed(failed.failure()));
     }
 

@@ -1,7 +1,6 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.Describe;
-import io.etcdaws.model.Group;
 import io.etcdaws.platform.http.Unreachable;
 import java.util.List;
 import java.util.Optional;
@@ -74,22 +73,11 @@ public final class AwsFailure extends RuntimeException {
 
     private final Kind kind;
     private final boolean retryable;
-    private final transient Optional<Group> group;
 
     public AwsFailure(Kind kind, String message, boolean retryable, @Nullable Throwable cause) {
-        this(kind, message, retryable, cause, Optional.empty());
-    }
-
-    private AwsFailure(Kind kind, String message, boolean retryable, @Nullable Throwable cause, Optional<Group> group) {
         super(message, cause);
         this.kind = kind;
         this.retryable = retryable;
-        this.group = group;
-    }
-
-    /** The same failure, in a scan that had already read the group. */
-    public AwsFailure after(Group read) {
-        return new AwsFailure(kind, getMessage(), retryable, getCause(), Optional.of(read.withInstances(List.of())));
     }
 
     /** An answer that is not usable. Not retryable. */
@@ -204,11 +192,6 @@ public final class AwsFailure extends RuntimeException {
 
     public Kind kind() {
         return kind;
-    }
-
-    /** The group without its instances, if only EC2 has failed. Its tag can still forbid the start of etcd. */
-    public Optional<Group> group() {
-        return group;
     }
 
     public boolean retryable() {

@@ -65,18 +65,9 @@ public final class AwsGroupSource implements GroupSource {
         autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
         return groups(node)
                 .find()
-                .thenCompose(group -> askEc2(node, group))
+                .thenCompose(group ->
+                        instances(node).byId(group.instanceIds()).thenApply(found -> withDetails(group, found)))
                 .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
-    }
-
-    private CompletionStage<Group> askEc2(Node node, Group group) {
-        return instances(node)
-                .byId(group.instanceIds())
-                .thenApply(found -> withDetails(group, found))
-                .exceptionally(failure -> {
-                    throw AwsFailure.from(InstanceSearch.DESCRIBE_INSTANCES, failure)
-                            .after(group);
-                });
     }
 
     @Override

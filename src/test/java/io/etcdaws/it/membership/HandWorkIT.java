@@ -81,6 +81,14 @@ class HandWorkIT extends WholeProgramTest {
         group.aws().failApis(action -> action.equals("DescribeInstances") ? Outage.SERVER_ERROR : Outage.NONE);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(5, "the group's tag names another cluster", node.run("--once"));
+
+        // The last start has failed, so the node waits only briefly for the tag. It must still heed a late one.
+        AtomicInteger calls = new AtomicInteger();
+        group.aws()
+                .failApis(action -> calls.incrementAndGet() == 1
+                        ? Outage.NO_ANSWER
+                        : action.equals("DescribeInstances") ? Outage.SERVER_ERROR : Outage.NONE);
+        assertEnds(5, "DescribeInstances", node.run("--once"));
         group.aws().failApis(action -> Outage.NONE);
 
         group.node(0).killEtcd();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.model.DataDirectory;
@@ -107,6 +108,7 @@ class ChangedSettingsTest extends ReconcilerFixture {
         files.etcdEndedEarly = true;
         startWithoutAws();
         identified();
+        scanned(alone(), Depth.TAG);
         scanned(alone());
         assertRewrittenWith(MEMBERS.subList(0, 1));
     }

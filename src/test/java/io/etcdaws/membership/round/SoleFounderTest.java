@@ -7,7 +7,6 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
-import io.etcdaws.membership.observe.GroupScanner.ScanReply;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.rules.BootstrapId;
 import io.etcdaws.model.ClusterTag;
@@ -15,13 +14,11 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +67,7 @@ final class SoleFounderTest extends ReconcilerFixture {
         metadata.expectMessageClass(MetadataReader.Read.class);
         pass(Duration.ofSeconds(3));
         identified();
-        assertEquals(Depth.FULL, aws.expectMessageClass(Scan.class).depth());
+        assertEquals(Depth.TAG, aws.expectMessageClass(Scan.class).depth());
         pass(TIMEOUT);
         assertEnded(ExitCode.AWS, "AWS did not answer");
         assertEquals(List.of(), files.done);
@@ -113,30 +110,28 @@ final class SoleFounderTest extends ReconcilerFixture {
     }
 
     @Test
-    void staysDownAfterAFailedStartIfOnlyAFailedScanShowsTheTag() {
-        askPeersWithoutTag().tell(failedAfter("c2"));
-        assertEnded(ExitCode.AWS, "EC2 is down");
+    void staysDownAfterAFailedStartIfTheTagIsLateAndEc2Fails() {
+        askPeersWithoutTag();
+        sendTagLate("c2");
+        scanFails(Kind.DENIED);
+        assertEnded(ExitCode.AWS, "DENIED");
         assertEquals(List.of(), files.done);
     }
 
     @Test
-    void startsIfAFailedScanShowsItsOwnCluster() {
-        askPeersWithoutTag().tell(failedAfter(OWN_CLUSTER));
+    void startsWithoutEc2IfALateTagNamesItsCluster() {
+        askPeersWithoutTag();
+        sendTagLate(OWN_CLUSTER);
+        scanFails(Kind.DENIED);
         assertStarted();
     }
 
-    private ActorRef<ScanReply> askPeersWithoutTag() {
+    private void askPeersWithoutTag() {
         files.etcdEndedEarly = true;
         start();
         aws.expectMessageClass(Scan.class);
         pass(Duration.ofSeconds(3));
         identified();
-        return aws.expectMessageClass(Scan.class).replyTo();
-    }
-
-    private static ScanReply failedAfter(String tag) {
-        return new GroupScanner.ScanFailed(
-                AwsFailure.of(Kind.DENIED, "EC2 is down").after(tagged(tag)));
     }
 
     private static Group tagged(String tag) {

@@ -307,15 +307,6 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     @Test
-    void keepsTheGroupIfOnlyEc2Fails() {
-        Group whole = get(scan());
-        answer(EC2, xml(403, element("Response/Errors/Error", element("Code", "UnauthorizedOperation"))));
-        assertEquals(
-                Optional.of(whole.withInstances(List.of())),
-                assertFails(scan(), Kind.DENIED).group());
-    }
-
-    @Test
     void survivesAnErrorThatIsNoXml() {
         answer(EC2, ScriptedServer.text(502, "<html>Bad Gateway"));
         assertTrue(assertFails(scan(), Kind.OTHER, "502").retryable());
