@@ -11,6 +11,7 @@ import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.LostDescription;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -189,15 +190,19 @@ public final class Backup {
 
     /** Finds the revisions of times in one cluster. A quorum has confirmed the present revision since {@code now}. */
     public RevisionFinder finder(ClusterId cluster, Instant now, Optional<Long> present) throws IOException {
-        return new RevisionFinder(snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)));
+        return new RevisionFinder(
+                snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), Optional.empty());
     }
 
     /** Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary. */
-    public Moment resolve(Moment typed, Instant now, Optional<Confirmed> serving, Consumer<String> progress)
+    public Moment resolve(
+            Moment typed, Instant now, Optional<Confirmed> serving, Optional<ClusterTag> tag, Consumer<String> progress)
             throws IOException, CommandFailed {
         if (typed.time().isPresent()) {
             return prove(
-                    typed.time().get(), new RevisionFinder(snapshots, catalog().readable(), now, serving), progress);
+                    typed.time().get(),
+                    new RevisionFinder(snapshots, catalog().readable(), now, serving, tag),
+                    progress);
         }
         long revision = typed.revision().orElse(Long.MAX_VALUE);
         if (serving.isPresent() && revision <= serving.get().revision()) {

@@ -6,6 +6,8 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Shell;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Evidence;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
@@ -28,8 +30,10 @@ import java.util.stream.Stream;
  *
  * @param snapshots those of the clusters that may be meant
  * @param serving what a read through a quorum gave after {@code now}, if a cluster serves
+ * @param tag the group's, if it is known
  */
-public record RevisionFinder(Snapshots store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving) {
+public record RevisionFinder(
+        Snapshots store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving, Optional<ClusterTag> tag) {
     /** Another node takes over the recording within 15 s. */
     public static final Duration FOR_THE_RECORDER = Duration.ofSeconds(25);
 
@@ -168,23 +172,22 @@ public record RevisionFinder(Snapshots store, List<Snapshot> snapshots, Instant 
     private String describe(String side, ClusterId cluster, Evidence moment) {
         String text =
                 ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ": ";
+        long revision = moment.revision();
         Optional<Snapshot> snapshot = trusted(cluster)
-                .filter(it -> it.revision() == moment.revision() && !it.readBy().isAfter(moment.at()))
-                .findFirst();
-        if (isNewest(cluster)) {
-            return text + "--revision " + moment.revision()
-                    + snapshot.map(it -> " (snapshot " + it.id() + ")").orElse(" (cluster " + cluster + ")");
+                .filter(it -> it.revision() <= revision && !it.readBy().isAfter(moment.at()))
+                .max(Comparator.comparingLong(Snapshot::revision));
+        DataVersion data = new DataVersion(Optional.of(cluster), revision, moment.at());
+        if (data.isFoundByRevision(Snapshot.versionsForLatest(snapshots), tag)) {
+            return text + "--revision " + revision
+                    + snapshot.filter(it -> it.revision() == revision)
+                            .map(it -> " (snapshot " + it.id() + ")")
+                            .orElse(" (cluster " + cluster + ")");
         }
-        return text + "revision " + moment.revision() + " of the earlier cluster " + cluster
-                + snapshot.map(it -> ". To choose it, give the snapshot " + it.id() + " instead of latest and --at")
-                        .orElse(". --revision would prefer the newest cluster");
-    }
-
-    /** Each cluster counts its own revisions, and {@code --revision} prefers the newest cluster. */
-    private boolean isNewest(ClusterId cluster) {
-        List<DataVersion> versions = snapshots.stream().map(Snapshot::version).toList();
-        return serving.map(Confirmed::cluster)
-                .or(() -> DataVersion.newestCluster(versions, Optional.empty()))
-                .equals(Optional.of(cluster));
+        return text + "revision " + revision + " of cluster " + cluster
+                + ", but --revision would choose another cluster"
+                + snapshot.map(it -> ". For its snapshot with revision " + it.revision()
+                                + ", leave out --at, and name this as the data: "
+                                + Shell.quote(store.toString() + it.id()))
+                        .orElse("");
     }
 }

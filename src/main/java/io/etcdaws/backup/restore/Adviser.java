@@ -5,12 +5,14 @@ import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -135,9 +137,21 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
         if (data.kind() != Candidate.Kind.CHANGES) {
             return Advice.of(backup + data.name(), Moment.LATEST, request.replace());
         }
-        Advice advice =
-                Advice.of(request.source(), Moment.atRevision(data.version().revision()), request.replace());
+        Advice advice = Advice.of(request.source(), momentOf(data), request.replace());
         return isBeyondDoubt(data, recorded.get().upTo(advice.until())) ? advice : advice.acceptingLoss();
+    }
+
+    /** The moment that finds this data. */
+    Moment momentOf(Candidate data) {
+        if (choice.isPresent()) {
+            return choice.get().momentOf(data.version());
+        }
+        try {
+            List<Snapshot> snapshots = recorded.orElseThrow().backup().catalog().readable();
+            return Moment.of(data.version(), Snapshot.versionsForLatest(snapshots), Optional.empty());
+        } catch (IOException e) {
+            return Moment.at(data.version().at()); // A time is proven before it is used.
+        }
     }
 
     private static boolean isBeyondDoubt(Candidate data, ReplaySources sources) {

@@ -57,7 +57,12 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Restore.R
         backup.absentChanges().ifPresent(ports.operator()::warn);
         Moment moment = backup.catalog().readable().isEmpty()
                 ? request.until()
-                : backup.resolve(request.until(), ports.machine().now(), Optional.empty(), ports.operator()::say);
+                : backup.resolve(
+                        request.until(),
+                        ports.machine().now(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        ports.operator()::say);
         ReplaySources sources = new ReplaySources(ports.operator(), workspace, backup, moment);
         Adviser adviser = new Adviser(request, Optional.of(sources), Optional.empty());
         ArrivedFiles arrived = sources.arrived();

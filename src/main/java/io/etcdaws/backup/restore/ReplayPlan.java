@@ -31,7 +31,8 @@ public record ReplayPlan(DataChoice.Criteria criteria, Adviser adviser) {
             throw adviser.refusal(
                     ExitCode.REFUSED,
                     "revision " + wanted.revision().orElseThrow() + " cannot be restored, because " + why
-                            + ". For the last one before it, use --revision " + changes.revision(),
+                            + ". For the last one before it, use"
+                            + adviser.momentOf(after.reached()).asOption(),
                     Optional.of(after.reached()));
         }
         if (changes.stop().isEmpty()) {
@@ -82,7 +83,8 @@ public record ReplayPlan(DataChoice.Criteria criteria, Adviser adviser) {
         List<String> lines = new ArrayList<>();
         for (ChangeFile mark : after.suspect()) {
             long before = Math.max(after.fetched().after(), mark.first() - 1);
-            String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision " + before;
+            String said = Provenance.describeSuspect(mark) + ". To end before them, use"
+                    + adviser.momentOf(after.upTo(before)).asOption();
             if (!criteria.mayReplayInDoubt(request().confirmed())) {
                 throw adviser.refusal(
                         ExitCode.REFUSED,

@@ -16,6 +16,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -159,6 +160,7 @@ record RestorePlanner(
                                 request.until(),
                                 ports.machine().now(),
                                 ports.peers().confirmed(seen),
+                                seen.tag(),
                                 ports.operator()::say);
     }
 
@@ -203,6 +205,13 @@ record RestorePlanner(
                     inventory.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED),
                     unusable.get(),
                     Optional.empty());
+        }
+        Optional<ClusterId> served = choice.criteria().until().cluster();
+        if (served.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "cluster " + served.get()
+                            + " served at that time, but none of its snapshots is that old. See: etcd-aws snapshot list");
         }
         Optional<DataVersion> oldest = inventory.known().candidates().stream()
                 .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT)

@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Which state of etcd's data a snapshot or a database holds.
@@ -51,6 +52,12 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
                 .min(Comparator.<DataVersion>comparingInt(it -> successors(it.cluster, tag))
                         .thenComparing(Comparator.comparing(DataVersion::at).reversed()))
                 .flatMap(DataVersion::cluster);
+    }
+
+    /** Whether {@code --revision} finds this data. It takes the newest cluster that has a snapshot at or below that revision. */
+    public boolean isFoundByRevision(Stream<DataVersion> snapshots, Optional<ClusterTag> tag) {
+        return newestCluster(snapshots.filter(it -> it.revision <= revision).toList(), tag).stream()
+                .allMatch(this::isOf);
     }
 
     public boolean isOf(ClusterId id) {

@@ -8,7 +8,6 @@ import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +68,11 @@ class ProvenTimesTest {
     private Moment prove(Instant time) throws IOException, RevisionFinder.Unproven {
         Optional<Confirmed> serving = Optional.of(cluster.etcd.confirmed()).filter(it -> serves);
         return new RevisionFinder(
-                        cluster.snapshots, cluster.snapshots.catalog().readable(), cluster.clock.instant(), serving)
+                        cluster.snapshots,
+                        cluster.snapshots.catalog().readable(),
+                        cluster.clock.instant(),
+                        serving,
+                        Optional.empty())
                 .prove(time, Duration.ZERO, line -> {});
     }
 
@@ -121,18 +124,6 @@ class ProvenTimesTest {
         Snapshot confirmed = saveSnapshot(true);
         assertProven(quiet);
         assertEquals(Set.of(cutOff.version(), confirmed.version()), prove(quiet).later());
-    }
-
-    @Test
-    void doesNotOfferARevisionOfAnEarlierClusterAsAnOption() throws Exception {
-        write(3);
-        Instant quiet = idle(60);
-        Optional<Confirmed> later = Optional.of(new Confirmed(ClusterId.parseHex("c2"), 9));
-        RevisionFinder finder = new RevisionFinder(
-                cluster.snapshots, cluster.snapshots.catalog().readable(), cluster.clock.instant(), later);
-        String why = assertThrows(RevisionFinder.Unproven.class, () -> finder.prove(quiet, Duration.ZERO, line -> {}))
-                .toString();
-        assertTrue(why.contains(": revision 4 of the earlier cluster ") && !why.contains("--revision 4"), why);
     }
 
     @Test

@@ -20,6 +20,8 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -285,6 +287,36 @@ class RestoreTest extends RestoreFixture {
 
         assertTrue(why.contains(before + " and the changes after it (revision 12"), why);
         assertTrue(why.contains("run: etcd-aws snapshot restore latest --revision 12"), why);
+    }
+
+    /** The tag decides which cluster is newer, not the time. A restore raises the revision, so that the two seldom overlap. */
+    @ParameterizedTest
+    @CsvSource({"c2 replaces c1, 5, false", "c2 replaces c1, 500, true", "c1 replaces c2, 5, true"})
+    void theAdviceForAnUnprovenTimeFindsTheDataOfItsCluster(String tag, long ofOther, boolean byRevision)
+            throws Exception {
+        store("etcd", "c2/2026-01-01T000000Z", ofOther);
+        SnapshotId wanted = store("etcd", "c1/2026-01-02T000000Z", 9);
+        fake.tag = tag;
+        until = Moment.at(Instant.parse("2126-01-01T00:00:00Z"));
+
+        String why = String.valueOf(
+                assertThrows(CommandFailed.class, () -> restore("latest", true)).getMessage());
+        Matcher advice = Pattern.compile("--revision (\\d+)|name this as the data: (\\S+)\\. ")
+                .matcher(why);
+        assertTrue(advice.find(), why);
+        assertEquals(byRevision, advice.group(1) != null, why);
+
+        if (byRevision) {
+            // A revision needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
+            until = Moment.atRevision(Long.parseLong(advice.group(1)));
+            String next = String.valueOf(assertThrows(CommandFailed.class, () -> restore("latest", true))
+                    .getMessage());
+            assertTrue(next.endsWith("etcd-aws snapshot restore " + wanted), next);
+        } else {
+            until = Moment.LATEST;
+            restore(advice.group(2), true);
+            assertTrue(fake.said.matches("(?s).*Data to restore: \\S*" + wanted + ".*"), fake.said);
+        }
     }
 
     @Test

@@ -430,13 +430,12 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         return criteria.replace() && (criteria.isDeliberate() || underWay);
     }
 
-    /** A revision needs no proof, but a later cluster may have the same one. */
-    private Moment momentOf(DataVersion data) {
-        Moment exact = Moment.atRevision(data.revision());
-        boolean isOfOther = latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), exact, seen.tag())
-                .filter(it -> !it.version().cluster().equals(data.cluster()))
-                .isPresent();
-        return isOfOther ? Moment.at(data.at()) : exact;
+    /** The moment that finds this data. */
+    public Moment momentOf(DataVersion data) {
+        return Moment.of(
+                data,
+                known.candidates().stream().filter(this::mayBeLatestSnapshot).map(Candidate::version),
+                seen.tag());
     }
 
     private static String ids(List<Instance> instances) {
