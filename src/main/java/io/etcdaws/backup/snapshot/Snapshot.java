@@ -123,13 +123,6 @@ public record Snapshot(
         return evidence().stream().map(Evidence::at).max(Instant::compareTo).orElseThrow();
     }
 
-    /** The versions of those snapshots among which {@code latest} chooses for a moment. */
-    public static Stream<DataVersion> versionsForLatest(List<Snapshot> snapshots) {
-        return snapshots.stream()
-                .filter(it -> !it.isSuspect() && !it.beforeRestore())
-                .map(Snapshot::version);
-    }
-
     public DataVersion version() {
         return new DataVersion(Optional.of(id.cluster()), revision, takenAt);
     }

@@ -8,6 +8,7 @@ import io.etcdaws.membership.observe.MetadataReader.Identified;
 import io.etcdaws.membership.round.Reconciler.BriefMetadataRead;
 import io.etcdaws.membership.round.Reconciler.BriefScanEnded;
 import io.etcdaws.membership.round.Reconciler.Command;
+import io.etcdaws.membership.round.Reconciler.LateTag;
 import io.etcdaws.membership.round.Reconciler.TagRead;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -51,7 +52,10 @@ record OwnDataStart(Run run) {
         Duration forIdentity = files().machine().isPresent() ? limit : LIMIT;
         run.situation().awaited = Awaited.METADATA;
         ActorRef<MetadataReader.Reply> replyTo = replyWithin(
-                forIdentity, Identified.class, self -> new BriefMetadataRead(self.map(Identified::node), deadline));
+                forIdentity,
+                Identified.class,
+                self -> new BriefMetadataRead(self.map(Identified::node), deadline),
+                late -> Optional.empty());
         run.services().metadata().tell(new MetadataReader.Read(replyTo));
         return Behaviors.same();
     }
@@ -59,8 +63,11 @@ record OwnDataStart(Run run) {
     Behavior<Command> askForGroup(Node self, Instant deadline) {
         Duration left = Duration.between(run.now(), deadline);
         run.situation().awaited = Awaited.AWS;
-        ActorRef<GroupScanner.ScanReply> replyTo =
-                replyWithin(left, Scanned.class, scan -> new BriefScanEnded(self, scan.map(Scanned::group)));
+        ActorRef<GroupScanner.ScanReply> replyTo = replyWithin(
+                left,
+                Scanned.class,
+                scan -> new BriefScanEnded(self, scan.map(Scanned::group)),
+                late -> Optional.of(new LateTag(late.group())));
         Depth depth = waitsForTag() ? Depth.TAG : Depth.BRIEF;
         run.services().observing().groupScanner().tell(new GroupScanner.Scan(self, depth, replyTo));
         return Behaviors.same();
@@ -84,18 +91,29 @@ record OwnDataStart(Run run) {
     }
 
     /**
-     * An address for one reply; a failure and silence are both empty. A late reply is dropped, so that no round takes it for the reply to
-     * its own request. Pekko's {@code ask} would answer on the common pool, which the simulator does not control.
+     * An address for one reply; a failure and silence are both empty. A late reply never gets the same message, so that no round takes it for
+     * the reply to its own request. Pekko's {@code ask} would answer on the common pool, which the simulator does not control.
      */
     private <R, T extends R> ActorRef<R> replyWithin(
-            Duration limit, Class<T> success, Function<Optional<T>, Command> message) {
+            Duration limit,
+            Class<T> success,
+            Function<Optional<T>, Command> message,
+            Function<T, Optional<Command>> ifLate) {
         ActorRef<Command> reconciler = run.context().getSelf();
+        Behavior<Object> expired = Behaviors.receiveMessage(late -> {
+            Optional.of(late)
+                    .filter(success::isInstance)
+                    .map(success::cast)
+                    .flatMap(ifLate)
+                    .ifPresent(reconciler::tell);
+            return Behaviors.stopped();
+        });
         Behavior<Object> waiting = Behaviors.withTimers(timers -> {
             timers.startSingleTimer(new Expired(), limit);
             return Behaviors.receiveMessage(first -> {
                 reconciler.tell(message.apply(
                         Optional.of(first).filter(success::isInstance).map(success::cast)));
-                return Behaviors.stopped();
+                return first instanceof Expired ? expired : Behaviors.stopped();
             });
         });
         return run.context().spawnAnonymous(waiting).narrow();

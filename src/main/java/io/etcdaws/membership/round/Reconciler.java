@@ -70,6 +70,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                     DiskInspected,
                     BriefMetadataRead,
                     BriefScanEnded,
+                    LateTag,
                     MetadataRead,
                     NoticesRead,
                     RoundDue,
@@ -106,6 +107,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** The group, if AWS has described it in time for a start with own data. */
     record BriefScanEnded(Node self, Optional<Group> group) implements Command {}
+
+    /** The same after that time. If AWS fails from now on, this tag can still forbid the start. */
+    record LateTag(Group group) implements Command {}
 
     record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
@@ -233,6 +237,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(DiskInspected.class, inspected -> withFiles(inspected.files(), this::onDiskInspected))
                 .onMessage(BriefMetadataRead.class, this::onBriefMetadataRead)
                 .onMessage(BriefScanEnded.class, this::onBriefScanEnded)
+                .onMessage(LateTag.class, this::onLateTag)
                 .onMessage(MetadataRead.class, this::onMetadataRead)
                 .onMessage(NoticesRead.class, this::onNoticesRead)
                 .onMessage(SeenEarlier.class, this::onSeenEarlier)
@@ -301,6 +306,11 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Behavior<Command> onBriefScanEnded(BriefScanEnded ended) {
         situation.group = ended.group();
         return startWithOwnDataOrAskPeers(Optional.of(ended.self()));
+    }
+
+    private Behavior<Command> onLateTag(LateTag late) {
+        situation.group = situation.group.or(() -> Optional.of(late.group()));
+        return this;
     }
 
     private Behavior<Command> startWithOwnDataOrAskPeers(Optional<Node> node) {

@@ -126,12 +126,22 @@ final class SoleFounderTest extends ReconcilerFixture {
         assertStarted();
     }
 
-    private void askPeersWithoutTag() {
+    @Test
+    void staysDownIfOnlyTheFirstRequestGetsItsAnswerLate() {
+        askPeersWithoutTag().replyTo().tell(new GroupScanner.Scanned(tagged("c2"), clock.instant()));
+        scanFails(Kind.UNREACHABLE);
+        assertEnded(ExitCode.AWS, "UNREACHABLE");
+        assertEquals(List.of(), files.done);
+    }
+
+    /** Returns the request that has got no answer in time. */
+    private Scan askPeersWithoutTag() {
         files.etcdEndedEarly = true;
         start();
-        aws.expectMessageClass(Scan.class);
+        Scan brief = aws.expectMessageClass(Scan.class);
         pass(Duration.ofSeconds(3));
         identified();
+        return brief;
     }
 
     private static Group tagged(String tag) {

@@ -1,13 +1,11 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The point in a cluster's history that an operator asks for: a time, a revision, or neither for the end. A time selects data only after
@@ -36,11 +34,6 @@ public record Moment(
 
     public static Moment atRevision(long revision) {
         return new Moment(Optional.empty(), OptionalLong.of(revision));
-    }
-
-    /** The moment that finds this data among the snapshots. A revision needs no proof, but another cluster may have the same one. */
-    public static Moment of(DataVersion data, Stream<DataVersion> snapshots, Optional<ClusterTag> tag) {
-        return data.isFoundByRevision(snapshots, tag) ? atRevision(data.revision()) : at(data.at());
     }
 
     public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataVersion> later) {
