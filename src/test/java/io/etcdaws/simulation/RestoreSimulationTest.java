@@ -48,6 +48,11 @@ final class RestoreSimulationTest {
     }
 
     @Test
+    void aSnapshotOfTheReplacedClusterFromTheFutureDoesNotHideTheNextCluster() {
+        assertRestoresHold(653, 1);
+    }
+
+    @Test
     void noMomentOfTheBackupIsRefusedWithoutAFault() {
         List<String> lines = answers(List.of());
         assertEquals(

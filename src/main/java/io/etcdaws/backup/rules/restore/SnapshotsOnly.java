@@ -50,10 +50,17 @@ public final class SnapshotsOnly {
                 .flatMap(cluster -> before.stream()
                         .filter(it -> it.isOf(cluster))
                         .max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
-                .filter(last -> later.stream().anyMatch(it -> it.cluster().equals(last.cluster()))
+                .filter(last -> later.stream().anyMatch(it -> showsSameCluster(it, last, recordedSince))
                         || !mayBeFollowedByRecording(last, later, recordedSince))
                 .map(last ->
                         new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
+    }
+
+    /** Whether a later snapshot shows that no other cluster served before it. If one has recorded changes between the two, a clock was wrong. */
+    private static boolean showsSameCluster(
+            DataVersion later, DataVersion last, Map<ClusterId, Instant> recordedSince) {
+        return later.cluster().equals(last.cluster())
+                && recordedSince.values().stream().noneMatch(it -> it.isAfter(last.at()) && it.isBefore(later.at()));
     }
 
     /** The time of a cluster's first changes comes from its recorder, whose clock may be behind. So its later snapshots count, too. */
