@@ -123,12 +123,7 @@ public final class Backup {
      */
     public Optional<Snapshot> recoverNewest(Path scratch, long room) throws IOException {
         Catalog all = catalog();
-        List<Snapshot> usable = all.readable().stream()
-                .filter(it -> hasDataOf(it) && !it.isSuspect() && !it.beforeRestore())
-                .toList();
-        Optional<SnapshotId> lost = undescribed().stream()
-                .max(Comparator.comparing(SnapshotId::at))
-                .filter(id -> usable.stream().allMatch(it -> it.id().at().isBefore(id.at())));
+        Optional<SnapshotId> lost = newestUndescribed();
         if (recovered.isEmpty() && lost.isPresent()) {
             recovered = Optional.of(LostDescription.recover(snapshots, lost.get(), scratch, room));
             catalog = new Catalog(
@@ -137,6 +132,18 @@ public final class Backup {
                     all.unlisted());
         }
         return recovered;
+    }
+
+    /** Empty unless it is newer than all whole snapshots. */
+    private Optional<SnapshotId> newestUndescribed() throws IOException {
+        List<Snapshot> whole = forLatest().filter(this::hasDataOf).toList();
+        return undescribed().stream()
+                .max(Comparator.comparing(SnapshotId::at))
+                .filter(id -> whole.stream().allMatch(it -> it.id().at().isBefore(id.at())));
+    }
+
+    private Stream<Snapshot> forLatest() throws IOException {
+        return catalog().readable().stream().filter(it -> !it.isSuspect() && !it.beforeRestore());
     }
 
     /** Whether the catalog has a description that {@link #recoverNewest} has made. */
@@ -188,10 +195,22 @@ public final class Backup {
 
     // How a moment is reached.
 
+    /** See {@link DataVersion#isFoundByRevision}. */
+    public boolean isFoundByRevision(DataVersion data, Optional<ClusterTag> tag) {
+        try {
+            return data.isFoundByRevision(
+                    forLatest().map(Snapshot::version).toList(),
+                    newestUndescribed().map(SnapshotId::cluster),
+                    tag);
+        } catch (IOException e) {
+            return false; // The failure is reported when the files are read.
+        }
+    }
+
     /** Finds the revisions of times in one cluster. A quorum has confirmed the present revision since {@code now}. */
     public RevisionFinder finder(ClusterId cluster, Instant now, Optional<Long> present) throws IOException {
         return new RevisionFinder(
-                snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), Optional.empty());
+                snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), any -> true);
     }
 
     /** Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary. */
@@ -201,7 +220,7 @@ public final class Backup {
         if (typed.time().isPresent()) {
             return prove(
                     typed.time().get(),
-                    new RevisionFinder(snapshots, catalog().readable(), now, serving, tag),
+                    new RevisionFinder(snapshots, catalog().readable(), now, serving, it -> isFoundByRevision(it, tag)),
                     progress);
         }
         long revision = typed.revision().orElse(Long.MAX_VALUE);

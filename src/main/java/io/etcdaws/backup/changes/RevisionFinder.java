@@ -6,7 +6,6 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Evidence;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,10 +30,14 @@ import java.util.stream.Stream;
  *
  * @param snapshots those of the clusters that may be meant
  * @param serving what a read through a quorum gave after {@code now}, if a cluster serves
- * @param tag the group's, if it is known
+ * @param isFoundByRevision whether {@code --revision} may be advised for some data
  */
 public record RevisionFinder(
-        Snapshots store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving, Optional<ClusterTag> tag) {
+        Snapshots store,
+        List<Snapshot> snapshots,
+        Instant now,
+        Optional<Confirmed> serving,
+        Predicate<DataVersion> isFoundByRevision) {
     /** Another node takes over the recording within 15 s. */
     public static final Duration FOR_THE_RECORDER = Duration.ofSeconds(25);
 
@@ -177,14 +181,14 @@ public record RevisionFinder(
                 .filter(it -> it.revision() <= revision && !it.readBy().isAfter(moment.at()))
                 .max(Comparator.comparingLong(Snapshot::revision));
         DataVersion data = new DataVersion(Optional.of(cluster), revision, moment.at());
-        if (data.isFoundByRevision(Snapshot.versionsForLatest(snapshots), tag)) {
+        if (isFoundByRevision.test(data)) {
             return text + "--revision " + revision
                     + snapshot.filter(it -> it.revision() == revision)
                             .map(it -> " (snapshot " + it.id() + ")")
                             .orElse(" (cluster " + cluster + ")");
         }
         return text + "revision " + revision + " of cluster " + cluster
-                + ", but --revision would choose another cluster"
+                + ", but --revision may choose another cluster"
                 + snapshot.map(it -> ". For its snapshot with revision " + it.revision()
                                 + ", leave out --at, and name this as the data: "
                                 + Shell.quote(store.toString() + it.id()))

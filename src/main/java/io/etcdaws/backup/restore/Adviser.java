@@ -1,18 +1,17 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -129,29 +128,29 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
                                 .acceptingLoss()));
     }
 
-    private Advice adviceFor(Candidate data) {
+    Advice adviceFor(Candidate data) {
         if (choice.isPresent()) {
-            return choice.get().adviceFor(data);
+            return choice.get().adviceFor(data, momentOf(data));
         }
         Backup backup = recorded.orElseThrow().backup();
         if (data.kind() != Candidate.Kind.CHANGES) {
             return Advice.of(backup + data.name(), Moment.LATEST, request.replace());
         }
         Advice advice = Advice.of(request.source(), momentOf(data), request.replace());
-        return isBeyondDoubt(data, recorded.get().upTo(advice.until())) ? advice : advice.acceptingLoss();
+        return isBeyondDoubt(
+                        data,
+                        recorded.get().upTo(Moment.atRevision(data.version().revision())))
+                ? advice
+                : advice.acceptingLoss();
     }
 
-    /** The moment that finds this data. */
+    /** The moment that finds this data. A revision needs no proof, but another cluster may have the same one. */
     Moment momentOf(Candidate data) {
-        if (choice.isPresent()) {
-            return choice.get().momentOf(data.version());
-        }
-        try {
-            List<Snapshot> snapshots = recorded.orElseThrow().backup().catalog().readable();
-            return Moment.of(data.version(), Snapshot.versionsForLatest(snapshots), Optional.empty());
-        } catch (IOException e) {
-            return Moment.at(data.version().at()); // A time is proven before it is used.
-        }
+        DataVersion version = data.version();
+        Optional<ClusterTag> tag = choice.flatMap(it -> it.seen().tag());
+        return recorded.stream().allMatch(it -> it.backup().isFoundByRevision(version, tag))
+                ? Moment.atRevision(version.revision())
+                : Moment.at(version.at());
     }
 
     private static boolean isBeyondDoubt(Candidate data, ReplaySources sources) {

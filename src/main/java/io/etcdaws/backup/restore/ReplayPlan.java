@@ -97,12 +97,12 @@ public record ReplayPlan(DataChoice.Criteria criteria, Adviser adviser) {
     }
 
     /** The line about the changes after the chosen data, whose last file this is. */
-    static String lost(DataChoice choice, Candidate chosen, ChangeFile last) {
-        String command = choice.commandFor(chosen.withChanges(last.last(), Optional.of(last.at())));
+    static String lost(Adviser adviser, Candidate chosen, ChangeFile last) {
+        Candidate all = chosen.withChanges(last.last(), Optional.of(last.at()));
         return "Recorded changes that will be lost: revisions "
                 + (chosen.version().revision() + 1) + " to " + last.last() + ", until " + last.at()
                 + (chosen.kind() == Candidate.Kind.SNAPSHOT
-                        ? ". To keep them, or those up to an earlier time, run: " + command
+                        ? ". To keep them, or those up to an earlier time, run: " + adviser.adviceFor(all)
                         : "");
     }
 }

@@ -143,7 +143,7 @@ record RestorePlanner(
         lines.addAll(choice.warnings(prepared.data()));
         inventory
                 .lastChangesAfter(prepared.data())
-                .ifPresent(last -> lines.add(ReplayPlan.lost(choice, prepared.data(), last)));
+                .ifPresent(last -> lines.add(ReplayPlan.lost(chosen.adviser(), prepared.data(), last)));
         requireLatest(ports, request, new FoundSource(source, chosen.adviser()), Optional.of(seen));
         return new RestorePlan.Begin(prepared.data(), prepared.directory(), choice, lines);
     }

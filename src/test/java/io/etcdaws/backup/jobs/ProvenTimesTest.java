@@ -72,7 +72,7 @@ class ProvenTimesTest {
                         cluster.snapshots.catalog().readable(),
                         cluster.clock.instant(),
                         serving,
-                        Optional.empty())
+                        any -> true)
                 .prove(time, Duration.ZERO, line -> {});
     }
 

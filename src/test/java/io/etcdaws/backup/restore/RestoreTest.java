@@ -271,19 +271,13 @@ class RestoreTest extends RestoreFixture {
     })
     void theOfferAfterADamagedSnapshotIncludesTheChangesOfTheOneBefore(String source, String cluster, String time)
             throws Exception {
-        SnapshotId before = store("etcd", "c1/2001-01-01T000000Z", 8);
-        byte[] changes = FetchedChangesTest.content(9, 12);
-        fake.snapshots
-                .orElseThrow()
-                .changesOf(before.cluster())
-                .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(12), 0, false), file -> file.write(changes));
+        SnapshotId before = storeWithChangesUpTo12();
         SnapshotId damaged = store("etcd", cluster + "/" + time, 20);
         Files.writeString(directory.resolve("store/etcd/" + damaged + ".db.gz"), "");
 
         fake.tag = cluster + " replaces c1";
 
-        String why = String.valueOf(
-                assertThrows(CommandFailed.class, () -> restore(source, true)).getMessage());
+        String why = refusalOf(source);
 
         assertTrue(why.contains(before + " and the changes after it (revision 12"), why);
         assertTrue(why.contains("run: etcd-aws snapshot restore latest --revision 12"), why);
@@ -299,8 +293,7 @@ class RestoreTest extends RestoreFixture {
         fake.tag = tag;
         until = Moment.at(Instant.parse("2126-01-01T00:00:00Z"));
 
-        String why = String.valueOf(
-                assertThrows(CommandFailed.class, () -> restore("latest", true)).getMessage());
+        String why = refusalOf("latest");
         Matcher advice = Pattern.compile("--revision (\\d+)|name this as the data: (\\S+)\\. ")
                 .matcher(why);
         assertTrue(advice.find(), why);
@@ -309,14 +302,71 @@ class RestoreTest extends RestoreFixture {
         if (byRevision) {
             // A revision needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
             until = Moment.atRevision(Long.parseLong(advice.group(1)));
-            String next = String.valueOf(assertThrows(CommandFailed.class, () -> restore("latest", true))
-                    .getMessage());
+            String next = refusalOf("latest");
             assertTrue(next.endsWith("etcd-aws snapshot restore " + wanted), next);
         } else {
             until = Moment.LATEST;
             restore(advice.group(2), true);
             assertTrue(fake.said.matches("(?s).*Data to restore: \\S*" + wanted + ".*"), fake.said);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRevisionNeverFallsBackToAnotherCluster(boolean byUrl) throws Exception {
+        storeLaterClusterWithout(".db.gz");
+        until = Moment.atRevision(10);
+
+        String why = refusalOf(sourceOf(byUrl));
+
+        assertTrue(why.contains("snapshot c2/") && !why.contains("c1/"), why);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEarlierClusterIsOfferedByItsTimeIfASnapshotWithoutDataWouldTakeItsRevision(boolean byUrl) throws Exception {
+        storeLaterClusterWithout(".db.gz");
+        acceptsLoss = !byUrl;
+
+        String why = refusalOf(sourceOf(byUrl));
+
+        assertTrue(why.matches(".*To restore c1/.* and the changes after it .* --at .*"), why);
+    }
+
+    @Test
+    void anEarlierClusterIsOfferedByItsTimeIfASnapshotWithoutDescriptionMayTakeItsRevision() throws Exception {
+        storeLaterClusterWithout(".json");
+        acceptsLoss = false;
+        until = Moment.atRevision(12);
+
+        String why = refusalOf("latest");
+
+        assertTrue(why.matches(".*To restore c1/.* and the changes after it .* --at .*"), why);
+    }
+
+    private void storeLaterClusterWithout(String file) throws IOException {
+        storeWithChangesUpTo12();
+        Files.delete(directory.resolve("store/etcd/" + store("etcd", "c2/2026-01-02T000000Z", 10) + file));
+        fake.tag = "c2 replaces c1";
+    }
+
+    private String sourceOf(boolean byUrl) {
+        return byUrl ? directory.resolve("store/etcd").toUri().toString() : "latest";
+    }
+
+    private String refusalOf(String source) {
+        return String.valueOf(
+                assertThrows(CommandFailed.class, () -> restore(source, true)).getMessage());
+    }
+
+    private SnapshotId storeWithChangesUpTo12() throws IOException {
+        SnapshotId id = store("etcd", "c1/2001-01-01T000000Z", 8);
+        byte[] changes = FetchedChangesTest.content(9, 12);
+        fake.snapshots
+                .orElseThrow()
+                .changesOf(id.cluster())
+                .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(12), 0, false), file -> file.write(changes));
+        return id;
     }
 
     @Test

@@ -16,7 +16,13 @@ import java.util.stream.Stream;
 public record ArrivedFiles(KnownData known, List<Candidate> withoutData, Moment until) {
     /** The snapshot to begin with. The changes lead no further from an earlier one. */
     public Optional<Candidate> base() {
-        return DataChoice.latestOfAnotherGroup(known.candidates(), until);
+        Optional<Candidate> meant = DataChoice.latestOfAnotherGroup(
+                Stream.concat(known.candidates().stream(), withoutData.stream()).toList(), until);
+        return DataChoice.latestOfAnotherGroup(
+                known.candidates().stream()
+                        .filter(it -> meant.stream().allMatch(best -> until.mayReplace(best, it)))
+                        .toList(),
+                until);
     }
 
     /** Whether a snapshot without a description is a better base. It is not if the changes after the {@link #base} lead to it. */

@@ -371,6 +371,7 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         Criteria next = new Criteria(false, criteria.until(), criteria.goesBack(), criteria.replace(), false);
         List<Candidate> older = known.without(damaged).candidates().stream()
                 .filter(it -> !criteria.named() || !isNewer(it, damaged))
+                .filter(it -> criteria.until().mayReplace(damaged, it))
                 .toList();
         DataChoice rest = new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen);
         Stream<Candidate> lastResort = older.stream()
@@ -401,18 +402,23 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                                 .equals(earlier.version().cluster()));
     }
 
+    /** For data without recorded changes, which has a name. */
     public String commandFor(Candidate data) {
-        return adviceFor(data).toString();
+        return adviceFor(data, Moment.LATEST).toString();
     }
 
-    /** The command that restores exactly this data. It accepts a loss only if it would be refused without that. */
-    public Advice adviceFor(Candidate data) {
+    /**
+     * The command that restores exactly this data. It accepts a loss only if it would be refused without that.
+     *
+     * @param moment finds the data if it includes recorded changes
+     */
+    public Advice adviceFor(Candidate data, Moment moment) {
         if (data.kind() == Kind.OUT_OF_REACH) {
             return Advice.latestOn(new InstanceId(data.name()));
         }
         boolean replayed = data.kind() == Kind.CHANGES;
         Advice advice = replayed
-                ? Advice.of(Advice.LATEST, momentOf(data.version()), advisesReplace())
+                ? Advice.of(Advice.LATEST, moment, advisesReplace())
                 : Advice.of(data.name(), Moment.LATEST, advisesReplace());
         Criteria exact = new Criteria(
                 !replayed, Moment.atRevision(data.version().revision()), criteria.goesBack(), advisesReplace(), false);
@@ -428,14 +434,6 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                 .filter(it -> seen.isSelf(it.on()))
                 .isPresent();
         return criteria.replace() && (criteria.isDeliberate() || underWay);
-    }
-
-    /** The moment that finds this data. */
-    public Moment momentOf(DataVersion data) {
-        return Moment.of(
-                data,
-                known.candidates().stream().filter(this::mayBeLatestSnapshot).map(Candidate::version),
-                seen.tag());
     }
 
     private static String ids(List<Instance> instances) {

@@ -77,6 +77,12 @@ public record Moment(
         return includes(data.revision()) && cluster.stream().allMatch(data::isOf);
     }
 
+    /** Whether other data may stand in for data that cannot be used. The same revision of another cluster is unrelated to it. */
+    boolean mayReplace(Candidate unusable, Candidate other) {
+        return revision.isEmpty()
+                || unusable.version().cluster().equals(other.version().cluster());
+    }
+
     /** As the operator types it, after a space; empty for the latest. */
     public String asOption() {
         return time.map(it -> " --at " + it).orElse(revision.isPresent() ? " --revision " + revision.getAsLong() : "");

@@ -185,7 +185,7 @@ class DataChoiceTest {
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
         assertEquals(
                 Advice.latestOn(Samples.instance(2).id()),
-                choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow()));
+                choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow(), Moment.LATEST));
 
         Candidate own = withoutQuorum(1, 60);
         assertEquals(Optional.of(own), choice().bestBeside(Optional.of(snapshot)));
