@@ -26,10 +26,11 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
 
     /** For data that the operator may take nevertheless. */
     CommandFailed objection(String why, Candidate chosen) {
-        return refusal(
-                ExitCode.REFUSED,
-                why + ". To go on with " + chosen + " anyway, add " + DataChoice.ACCEPT_LOSS,
-                Optional.of(chosen));
+        // With that option, a revision can lead to another cluster, whose snapshot has lost its description.
+        boolean mayChange = request.until().revision().isPresent()
+                && momentOf(chosen).revision().isEmpty();
+        String anyway = mayChange ? "" : ". To go on with " + chosen + " anyway, add " + DataChoice.ACCEPT_LOSS;
+        return refusal(ExitCode.REFUSED, why + anyway, Optional.of(chosen));
     }
 
     CommandFailed refusal(ExitCode code, String why, Optional<Candidate> offered) {

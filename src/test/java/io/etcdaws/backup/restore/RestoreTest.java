@@ -342,6 +342,7 @@ class RestoreTest extends RestoreFixture {
         String why = refusalOf("latest");
 
         assertTrue(why.matches(".*To restore c1/.* and the changes after it .* --at .*"), why);
+        assertFalse(why.contains("add --accept-data-loss"), why);
     }
 
     private void storeLaterClusterWithout(String file) throws IOException {
