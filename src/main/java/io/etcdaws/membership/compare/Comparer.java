@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Reads the hashes for a {@link Comparison}, from the peer ports, which need no login and no quorum. It asks one member after the other,
@@ -76,27 +77,29 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
 
     /**
      * The same for a newer list of members than the view's, and one member is asked first. Empty unless two voters serve. If no majority
-     * decides a dispute, that member is asked for the list again, because one voter more or less can decide it.
+     * decides a dispute, it looks again at who votes and who serves, because one voter more or less can decide it.
      */
     public Optional<Comparison> withPresentMembers(
             Observation seen, ClusterView view, List<Member> members, MemberId first) {
-        Optional<Comparison> result = withMembers(seen, view, members, first);
+        Optional<Comparison> result =
+                withMembers(seen, view, members, first, it -> view.find(it.id()).isEmpty());
         return result.stream()
                 .flatMap(it -> it.disputing().stream())
                 .filter(it -> it.id().equals(first))
                 .findFirst()
-                .map(it -> probe(seen.addressOf(it, view.id()).orElseThrow()))
+                .flatMap(it -> seen.addressOf(it, view.id()))
+                .map(this::probe)
                 .filter(it -> it.reportedCluster().equals(Optional.of(view.id())))
-                .map(PeerState::reportedMembers)
-                .filter(present -> !present.equals(members))
-                .flatMap(present -> withMembers(seen, view, present, first))
+                .flatMap(it -> withMembers(seen, view, it.reportedMembers(), first, any -> true))
+                .filter(it -> !it.majority().isEmpty())
                 .or(() -> result);
     }
 
-    private Optional<Comparison> withMembers(Observation seen, ClusterView view, List<Member> members, MemberId first) {
+    private Optional<Comparison> withMembers(
+            Observation seen, ClusterView view, List<Member> members, MemberId first, Predicate<Member> isProbed) {
         Map<Address, PeerState> peers = new HashMap<>(seen.peers());
         members.stream()
-                .filter(it -> it.voter() && view.find(it.id()).isEmpty())
+                .filter(it -> it.voter() && isProbed.test(it))
                 .map(it -> it.peerUrls().get(0).host())
                 .forEach(address -> peers.put(address, probe(address)));
         return Optional.of(view.withMembers(members, peers))
