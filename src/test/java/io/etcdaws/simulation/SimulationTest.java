@@ -153,6 +153,16 @@ final class SimulationTest {
     }
 
     @Test
+    void aDetachedNodeAsksAVoterThatItLastSawAsALearnerAboutItsSnapshot() {
+        assertHolds(Plan.of(615002342, 1, 7));
+    }
+
+    @Test
+    void aRestorePrefersASnapshotToAClusterThatNeverGotAWrite() {
+        assertHolds(Plan.of(615017379, 1, 7));
+    }
+
+    @Test
     void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
         assertHolds(new Plan(
                 5480132761104921085L,

@@ -149,7 +149,17 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
     }
 
     private boolean isNewer(Candidate one, Candidate other) {
-        return one.version().isNewerThan(other.version(), seen.tag());
+        return !isUnusedBeside(one, other)
+                && (isUnusedBeside(other, one) || one.version().isNewerThan(other.version(), seen.tag()));
+    }
+
+    /** In a group without a tag, a new node can begin a cluster that never gets a write. Its files are recent, but it has replaced nothing. */
+    private boolean isUnusedBeside(Candidate data, Candidate used) {
+        DataVersion version = data.version();
+        return !data.isStored()
+                && !version.isKnownTo(seen.tag())
+                && version.revision() <= 1
+                && used.version().revision() > 1;
     }
 
     /** What the operator must know before this data is restored. */

@@ -121,6 +121,17 @@ class DataChoiceTest {
     }
 
     @Test
+    void aClusterWithoutWritesIsNewerThanASnapshotOnlyIfTheTagNamesIt() {
+        Candidate snapshot = stored(Kind.SNAPSHOT, 0xc2, 10);
+        Candidate empty = withoutQuorum(1, 1);
+        assertEquals(Optional.of(empty), choice().latest());
+
+        tag = "c3";
+        assertEquals(Optional.of(snapshot), choice().latest());
+        assertTrue(warnings(empty).contains("will be lost: s10"));
+    }
+
+    @Test
     void replaceTakesTheNewestDataIfTheOtherNodesHang() {
         snapshot(10);
         Candidate own = withoutQuorum(1, 60);
