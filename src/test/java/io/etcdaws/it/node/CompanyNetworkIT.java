@@ -38,7 +38,8 @@ class CompanyNetworkIT extends WholeProgramTest {
             String apis = "http://aws.test:"
                     + URI.create(node.variable("AWS_ENDPOINT_URL")).getPort();
             // Names, because loopback addresses never use a proxy. Only the proxy knows aws.test.
-            String hosts = "127.0.0.1 proxy.test\n::1 proxy.test\n" + metadata.getHost() + " metadata.test\n";
+            // The proxy's IPv4 address must refuse connections, but other tests listen at 127.0.0.1.
+            String hosts = node.address() + " proxy.test\n::1 proxy.test\n" + metadata.getHost() + " metadata.test\n";
             String password = URLEncoder.encode(TestProxy.PASSWORD, StandardCharsets.UTF_8);
             String url = "http://" + TestProxy.USER + ":" + password + "@proxy.test:" + proxy.port();
             node.with("JVM_OPTIONS", "-Djdk.net.hosts.file=" + file("hosts", hosts))

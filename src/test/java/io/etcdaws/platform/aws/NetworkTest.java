@@ -42,6 +42,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Proxies, private authorities and IPv6. Only the proxy knows the name {@code aws.test}. */
 class NetworkTest extends HttpFixture {
+    /** No other test listens here, so a port that was free at ::1 is also free at this address. */
+    private static final String UNUSED_IPV4 = "127.0.0.250";
+
     @AutoClose
     private final TestProxy proxy = new TestProxy("127.0.0.1");
 
@@ -126,21 +129,23 @@ class NetworkTest extends HttpFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"127.0.0.1, ::1", "::1, 127.0.0.1"})
+    @CsvSource({UNUSED_IPV4 + ", ::1", "::1, " + UNUSED_IPV4})
     void choosesTheAddressFamilyThatAcceptsConnections(InetAddress first, InetAddress second) throws Exception {
         AddressChooser chooser = new AddressChooser(KIT.system(), TestSettings.TIMEOUT);
         List<InetAddress> both = List.of(first, second);
         try (ScriptedServer ipv6 = ScriptedServer.ipv6()) {
             assertEquals(InetAddress.getAllByName("::1")[0], get(chooser.choose(both, ipv6.port())));
         }
-        assertEquals(InetAddress.getAllByName("127.0.0.1")[0], get(chooser.choose(both, server.port())));
+        try (ServerSocket ipv4 = new ServerSocket(0, 50, InetAddress.getAllByName(UNUSED_IPV4)[0])) {
+            assertEquals(ipv4.getInetAddress(), get(chooser.choose(both, ipv4.getLocalPort())));
+        }
         assertEquals(first, get(chooser.choose(both, ScriptedServer.refusingPort())));
     }
 
     /** As an IPv4 route without a NAT gateway does. */
     @Test
     void doesNotWaitForAnAddressFamilyThatDropsConnections() throws Exception {
-        InetAddress ipv4 = InetAddress.getAllByName("127.0.0.1")[0];
+        InetAddress ipv4 = InetAddress.getAllByName(UNUSED_IPV4)[0];
         InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
         try (ScriptedServer open = ScriptedServer.ipv6();
                 ServerSocket dropping = new ServerSocket(open.port(), 1, ipv4)) {
