@@ -11,7 +11,6 @@ import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.LostDescription;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -136,14 +135,12 @@ public final class Backup {
 
     /** Empty unless it is newer than all whole snapshots. */
     private Optional<SnapshotId> newestUndescribed() throws IOException {
-        List<Snapshot> whole = forLatest().filter(this::hasDataOf).toList();
+        List<Snapshot> whole = catalog().readable().stream()
+                .filter(it -> !it.isSuspect() && !it.beforeRestore() && hasDataOf(it))
+                .toList();
         return undescribed().stream()
                 .max(Comparator.comparing(SnapshotId::at))
                 .filter(id -> whole.stream().allMatch(it -> it.id().at().isBefore(id.at())));
-    }
-
-    private Stream<Snapshot> forLatest() throws IOException {
-        return catalog().readable().stream().filter(it -> !it.isSuspect() && !it.beforeRestore());
     }
 
     /** Whether the catalog has a description that {@link #recoverNewest} has made. */
@@ -195,36 +192,25 @@ public final class Backup {
 
     // How a moment is reached.
 
-    /** See {@link DataVersion#isFoundByRevision}. */
-    public boolean isFoundByRevision(DataVersion data, Optional<ClusterTag> tag) {
-        try {
-            return data.isFoundByRevision(
-                    forLatest().map(Snapshot::version).toList(),
-                    newestUndescribed().map(SnapshotId::cluster),
-                    tag);
-        } catch (IOException e) {
-            return false; // The failure is reported when the files are read.
-        }
-    }
-
     /** Finds the revisions of times in one cluster. A quorum has confirmed the present revision since {@code now}. */
     public RevisionFinder finder(ClusterId cluster, Instant now, Optional<Long> present) throws IOException {
         return new RevisionFinder(
-                snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), any -> true);
+                snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), false);
     }
 
     /** Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary. */
-    public Moment resolve(
-            Moment typed, Instant now, Optional<Confirmed> serving, Optional<ClusterTag> tag, Consumer<String> progress)
+    public Moment resolve(Moment typed, Instant now, Optional<Confirmed> serving, Consumer<String> progress)
             throws IOException, CommandFailed {
         if (typed.time().isPresent()) {
             return prove(
                     typed.time().get(),
-                    new RevisionFinder(snapshots, catalog().readable(), now, serving, it -> isFoundByRevision(it, tag)),
+                    new RevisionFinder(snapshots, catalog().readable(), now, serving, true),
                     progress);
         }
         long revision = typed.revision().orElse(Long.MAX_VALUE);
-        if (serving.isPresent() && revision <= serving.get().revision()) {
+        if (serving.isPresent()
+                && revision <= serving.get().revision()
+                && typed.cluster().stream().allMatch(serving.get().cluster()::equals)) {
             try {
                 RevisionFinder.awaitRecorded(changesOf(serving.get().cluster()), revision, progress);
             } catch (IOException e) {

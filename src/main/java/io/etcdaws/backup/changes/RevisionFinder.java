@@ -6,7 +6,6 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.model.Shell;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Evidence;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,14 +28,10 @@ import java.util.stream.Stream;
  *
  * @param snapshots those of the clusters that may be meant
  * @param serving what a read through a quorum gave after {@code now}, if a cluster serves
- * @param isFoundByRevision whether {@code --revision} may be advised for some data
+ * @param choosesCluster whether the command can take the data of any cluster, so that an advised revision must name its own
  */
 public record RevisionFinder(
-        Snapshots store,
-        List<Snapshot> snapshots,
-        Instant now,
-        Optional<Confirmed> serving,
-        Predicate<DataVersion> isFoundByRevision) {
+        Snapshots store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving, boolean choosesCluster) {
     /** Another node takes over the recording within 15 s. */
     public static final Duration FOR_THE_RECORDER = Duration.ofSeconds(25);
 
@@ -174,24 +168,14 @@ public record RevisionFinder(
     }
 
     private String describe(String side, ClusterId cluster, Evidence moment) {
-        String text =
-                ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ": ";
         long revision = moment.revision();
-        Optional<Snapshot> snapshot = trusted(cluster)
-                .filter(it -> it.revision() <= revision && !it.readBy().isAfter(moment.at()))
-                .max(Comparator.comparingLong(Snapshot::revision));
-        DataVersion data = new DataVersion(Optional.of(cluster), revision, moment.at());
-        if (isFoundByRevision.test(data)) {
-            return text + "--revision " + revision
-                    + snapshot.filter(it -> it.revision() == revision)
-                            .map(it -> " (snapshot " + it.id() + ")")
-                            .orElse(" (cluster " + cluster + ")");
-        }
-        return text + "revision " + revision + " of cluster " + cluster
-                + ", but --revision may choose another cluster"
-                + snapshot.map(it -> ". For its snapshot with revision " + it.revision()
-                                + ", leave out --at, and name this as the data: "
-                                + Shell.quote(store.toString() + it.id()))
-                        .orElse("");
+        Moment advised = choosesCluster ? Moment.atRevision(revision, cluster) : Moment.atRevision(revision);
+        return ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ":"
+                + advised.asOption()
+                + trusted(cluster)
+                        .filter(it -> it.revision() == revision && !it.readBy().isAfter(moment.at()))
+                        .findFirst()
+                        .map(it -> " (snapshot " + it.id() + ")")
+                        .orElse(choosesCluster ? "" : " (cluster " + cluster + ")");
     }
 }

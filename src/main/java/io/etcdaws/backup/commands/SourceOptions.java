@@ -6,6 +6,7 @@ import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.model.Shell;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
@@ -30,8 +31,11 @@ final class SourceOptions {
             "TIME",
             TypedTime::parse,
             "With latest or a group's URL: the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
-    static final Option<Long> REVISION = Option.of(
-            "--revision", "N", TypedRevision::parse, "With latest or a group's URL: the state at this revision.");
+    static final Option<Moment> REVISION = Option.of(
+            "--revision",
+            "N",
+            SourceOptions::parseRevision,
+            "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
     static final Option<Boolean> ACCEPT_LOSS = Option.flag(
             DataChoice.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
 
@@ -78,6 +82,19 @@ final class SourceOptions {
         return new CommandFailed(failure.exitCode(), failure.getMessage() + option);
     }
 
+    private static Moment parseRevision(String text) {
+        String[] parts = text.split("@", 2);
+        long revision = TypedRevision.parse(parts[0]);
+        if (parts.length == 1) {
+            return Moment.atRevision(revision);
+        }
+        if (!parts[1].matches("[0-9a-f]{1,16}")) {
+            throw new IllegalArgumentException(
+                    "'" + parts[1] + "' is not a cluster's id. That is the part of a snapshot's id before the slash");
+        }
+        return Moment.atRevision(revision, ClusterId.parseHex(parts[1]));
+    }
+
     private static String typed(Option<TypedTime> option, Invocation invocation) {
         return invocation
                 .value(option)
@@ -92,7 +109,7 @@ final class SourceOptions {
         return invocation
                 .value(AT)
                 .map(time -> Moment.at(time.instant()))
-                .or(() -> invocation.value(REVISION).map(Moment::atRevision))
+                .or(() -> invocation.value(REVISION))
                 .orElse(Moment.LATEST);
     }
 }

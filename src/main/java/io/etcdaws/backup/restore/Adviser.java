@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.KnownData;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.platform.CommandFailed;
@@ -27,9 +27,9 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
     /** For data that the operator may take nevertheless. */
     CommandFailed objection(String why, Candidate chosen) {
         // With that option, a revision can lead to another cluster, whose snapshot has lost its description.
-        boolean mayChange = request.until().revision().isPresent()
-                && momentOf(chosen).revision().isEmpty();
-        String anyway = mayChange ? "" : ". To go on with " + chosen + " anyway, add " + DataChoice.ACCEPT_LOSS;
+        String anyway = request.until().leavesClusterOpen()
+                ? ""
+                : ". To go on with " + chosen + " anyway, add " + DataChoice.ACCEPT_LOSS;
         return refusal(ExitCode.REFUSED, why + anyway, Optional.of(chosen));
     }
 
@@ -65,7 +65,7 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
         boolean damaged = failure instanceof DamagedSnapshot;
         Optional<DataChoice> others = choice.map(it -> new DataChoice(
                 it.criteria(),
-                it.known().without(source.candidate()).without(damaged ? snapshot : source.candidate()),
+                withDataFiles(it.known()).without(source.candidate()).without(damaged ? snapshot : source.candidate()),
                 it.seen()));
         Optional<Candidate> next = others.isPresent()
                 ? others.get()
@@ -79,6 +79,14 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
                 : damaged || source.changes().isEmpty() ? before(snapshot) : Optional.of(snapshot);
         return new Adviser(request, recorded, others)
                 .refusal(source.exitCodeOf(failure), FileErrors.describe(failure), next);
+    }
+
+    private KnownData withDataFiles(KnownData known) {
+        try {
+            return recorded.isEmpty() ? known : known.without(recorded.get().withoutData());
+        } catch (IOException e) {
+            return known; // The refusal matters more than its advice.
+        }
     }
 
     private Optional<Candidate> before(Candidate snapshot) {
@@ -124,34 +132,22 @@ record Adviser(Restore.Request request, Optional<ReplaySources> recorded, Option
                         it,
                         Advice.of(
                                         request.source(),
-                                        Moment.atRevision(it.version().revision()),
+                                        Moment.of(it.version()),
                                         choice.map(DataChoice::advisesReplace).orElse(request.replace()))
                                 .acceptingLoss()));
     }
 
     Advice adviceFor(Candidate data) {
         if (choice.isPresent()) {
-            return choice.get().adviceFor(data, momentOf(data));
+            return choice.get().adviceFor(data);
         }
         Backup backup = recorded.orElseThrow().backup();
         if (data.kind() != Candidate.Kind.CHANGES) {
             return Advice.of(backup + data.name(), Moment.LATEST, request.replace());
         }
-        Advice advice = Advice.of(request.source(), momentOf(data), request.replace());
-        return isBeyondDoubt(
-                        data,
-                        recorded.get().upTo(Moment.atRevision(data.version().revision())))
-                ? advice
-                : advice.acceptingLoss();
-    }
-
-    /** The moment that finds this data. A revision needs no proof, but another cluster may have the same one. */
-    Moment momentOf(Candidate data) {
-        DataVersion version = data.version();
-        Optional<ClusterTag> tag = choice.flatMap(it -> it.seen().tag());
-        return recorded.stream().allMatch(it -> it.backup().isFoundByRevision(version, tag))
-                ? Moment.atRevision(version.revision())
-                : Moment.at(version.at());
+        Moment moment = Moment.of(data.version());
+        Advice advice = Advice.of(request.source(), moment, request.replace());
+        return isBeyondDoubt(data, recorded.get().upTo(moment)) ? advice : advice.acceptingLoss();
     }
 
     private static boolean isBeyondDoubt(Candidate data, ReplaySources sources) {

@@ -57,12 +57,7 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Restore.R
         backup.absentChanges().ifPresent(ports.operator()::warn);
         Moment moment = backup.catalog().readable().isEmpty()
                 ? request.until()
-                : backup.resolve(
-                        request.until(),
-                        ports.machine().now(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        ports.operator()::say);
+                : backup.resolve(request.until(), ports.machine().now(), Optional.empty(), ports.operator()::say);
         ReplaySources sources = new ReplaySources(ports.operator(), workspace, backup, moment);
         Adviser adviser = new Adviser(request, Optional.of(sources), Optional.empty());
         ArrivedFiles arrived = sources.arrived();
@@ -101,7 +96,8 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Restore.R
     }
 
     private CommandFailed noSnapshot(StoredGroup group, ArrivedFiles arrived, Adviser adviser) {
-        Moment until = request.until();
+        Moment until = arrived.until();
+        String ofCluster = until.cluster().map(it -> " of cluster " + it).orElse("");
         String before = until.isLatest()
                 ? ""
                 : " from before " + until.time().map(Instant::toString).orElse("that revision");
@@ -112,7 +108,7 @@ record OtherLocation(RestorePorts ports, Workspace workspace, URI url, Restore.R
                         Optional.empty()))
                 .orElseGet(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
-                        "there is no snapshot at " + url + before + ". See: etcd-aws snapshot list --from "
-                                + Shell.quote(group.toString())));
+                        "there is no snapshot" + ofCluster + " at " + url + before
+                                + ". See: etcd-aws snapshot list --from " + Shell.quote(group.toString())));
     }
 }

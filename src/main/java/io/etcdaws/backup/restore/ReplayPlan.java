@@ -32,7 +32,7 @@ public record ReplayPlan(DataChoice.Criteria criteria, Adviser adviser) {
                     ExitCode.REFUSED,
                     "revision " + wanted.revision().orElseThrow() + " cannot be restored, because " + why
                             + ". For the last one before it, use"
-                            + adviser.momentOf(after.reached()).asOption(),
+                            + Moment.of(after.reached().version()).asOption(),
                     Optional.of(after.reached()));
         }
         if (changes.stop().isEmpty()) {
@@ -84,7 +84,7 @@ public record ReplayPlan(DataChoice.Criteria criteria, Adviser adviser) {
         for (ChangeFile mark : after.suspect()) {
             long before = Math.max(after.fetched().after(), mark.first() - 1);
             String said = Provenance.describeSuspect(mark) + ". To end before them, use"
-                    + adviser.momentOf(after.upTo(before)).asOption();
+                    + Moment.of(after.upTo(before).version()).asOption();
             if (!criteria.mayReplayInDoubt(request().confirmed())) {
                 throw adviser.refusal(
                         ExitCode.REFUSED,

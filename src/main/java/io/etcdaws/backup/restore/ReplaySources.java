@@ -67,6 +67,11 @@ record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup
         return new ReplayBases(snapshots(backup::hasDataOf));
     }
 
+    /** The snapshots that have only a description. */
+    List<Candidate> withoutData() throws IOException {
+        return snapshots(it -> !backup.hasDataOf(it));
+    }
+
     private List<Candidate> snapshots(Predicate<Snapshot> selected) throws IOException {
         return backup.catalog().readable().stream()
                 .filter(selected)
@@ -83,7 +88,8 @@ record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup
             for (ClusterId cluster : backup.files().recordedClusters()) {
                 if (whole.stream()
                         .noneMatch(it -> it.kind() == Candidate.Kind.SNAPSHOT
-                                && it.version().isOf(cluster))) {
+                                && it.version().isOf(cluster)
+                                && until.includes(it.version().revision()))) {
                     backup.changesOf(cluster)
                             .first()
                             .ifPresent(file ->
@@ -94,9 +100,7 @@ record ReplaySources(RestorePorts.Operator operator, Workspace workspace, Backup
             gaps.add("cannot tell whether a later cluster has recorded changes (" + FileErrors.describe(e) + ")");
         }
         return new ArrivedFiles(
-                new KnownData(whole, backup.unreadable(), backup.unlisted(), gaps, firstChanges),
-                snapshots(it -> !backup.hasDataOf(it)),
-                until);
+                new KnownData(whole, backup.unreadable(), backup.unlisted(), gaps, firstChanges), withoutData(), until);
     }
 
     /** A stored snapshot without changes. */

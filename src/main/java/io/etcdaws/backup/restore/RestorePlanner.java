@@ -16,7 +16,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -160,7 +159,6 @@ record RestorePlanner(
                                 request.until(),
                                 ports.machine().now(),
                                 ports.peers().confirmed(seen),
-                                seen.tag(),
                                 ports.operator()::say);
     }
 
@@ -206,12 +204,16 @@ record RestorePlanner(
                     unusable.get(),
                     Optional.empty());
         }
-        Optional<ClusterId> served = choice.criteria().until().cluster();
-        if (served.isPresent()) {
+        Moment until = choice.criteria().until();
+        if (until.cluster().isPresent()) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
-                    "cluster " + served.get()
-                            + " served at that time, but none of its snapshots is that old. See: etcd-aws snapshot list");
+                    "cluster " + until.cluster().get()
+                            + (until.time().isPresent()
+                                    ? " served at that time, but none of its snapshots is that old"
+                                    : " has no snapshot at or below revision "
+                                            + until.revision().orElseThrow())
+                            + ". See: etcd-aws snapshot list");
         }
         Optional<DataVersion> oldest = inventory.known().candidates().stream()
                 .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT)

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -52,27 +51,6 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
                 .min(Comparator.<DataVersion>comparingInt(it -> successors(it.cluster, tag))
                         .thenComparing(Comparator.comparing(DataVersion::at).reversed()))
                 .flatMap(DataVersion::cluster);
-    }
-
-    /**
-     * Whether {@code --revision} is sure to find this data. It takes the newest cluster that has a snapshot at or below that revision.
-     *
-     * @param undescribed the cluster of the newest snapshot, if that lacks its description, so that its revision is unknown
-     */
-    public boolean isFoundByRevision(
-            List<DataVersion> snapshots, Optional<ClusterId> undescribed, Optional<ClusterTag> tag) {
-        boolean mayBeOther = undescribed
-                .filter(other ->
-                        !isOf(other) && snapshots.stream().noneMatch(it -> it.isOf(other) && it.revision > revision))
-                .isPresent();
-        return !mayBeOther
-                && newestCluster(
-                                snapshots.stream()
-                                        .filter(it -> it.revision <= revision)
-                                        .toList(),
-                                tag)
-                        .stream()
-                        .allMatch(this::isOf);
     }
 
     public boolean isOf(ClusterId id) {

@@ -72,7 +72,7 @@ class ProvenTimesTest {
                         cluster.snapshots.catalog().readable(),
                         cluster.clock.instant(),
                         serving,
-                        any -> true)
+                        true)
                 .prove(time, Duration.ZERO, line -> {});
     }
 

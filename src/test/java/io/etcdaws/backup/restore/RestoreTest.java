@@ -280,35 +280,29 @@ class RestoreTest extends RestoreFixture {
         String why = refusalOf(source);
 
         assertTrue(why.contains(before + " and the changes after it (revision 12"), why);
-        assertTrue(why.contains("run: etcd-aws snapshot restore latest --revision 12"), why);
+        assertTrue(why.contains("run: etcd-aws snapshot restore latest --revision 12@c1"), why);
     }
 
     /** The tag decides which cluster is newer, not the time. A restore raises the revision, so that the two seldom overlap. */
     @ParameterizedTest
-    @CsvSource({"c2 replaces c1, 5, false", "c2 replaces c1, 500, true", "c1 replaces c2, 5, true"})
-    void theAdviceForAnUnprovenTimeFindsTheDataOfItsCluster(String tag, long ofOther, boolean byRevision)
-            throws Exception {
+    @CsvSource({"c2 replaces c1, 5", "c2 replaces c1, 500", "c1 replaces c2, 5"})
+    void theAdviceForAnUnprovenTimeFindsTheDataOfItsCluster(String tag, long ofOther) throws Exception {
         store("etcd", "c2/2026-01-01T000000Z", ofOther);
         SnapshotId wanted = store("etcd", "c1/2026-01-02T000000Z", 9);
         fake.tag = tag;
         until = Moment.at(Instant.parse("2126-01-01T00:00:00Z"));
 
-        String why = refusalOf("latest");
-        Matcher advice = Pattern.compile("--revision (\\d+)|name this as the data: (\\S+)\\. ")
-                .matcher(why);
-        assertTrue(advice.find(), why);
-        assertEquals(byRevision, advice.group(1) != null, why);
+        until = advisedIn(refusalOf("latest"));
 
-        if (byRevision) {
-            // A revision needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
-            until = Moment.atRevision(Long.parseLong(advice.group(1)));
-            String next = refusalOf("latest");
-            assertTrue(next.endsWith("etcd-aws snapshot restore " + wanted), next);
-        } else {
-            until = Moment.LATEST;
-            restore(advice.group(2), true);
-            assertTrue(fake.said.matches("(?s).*Data to restore: \\S*" + wanted + ".*"), fake.said);
-        }
+        // A revision needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
+        String next = refusalOf("latest");
+        assertTrue(next.endsWith("etcd-aws snapshot restore " + wanted), next);
+    }
+
+    private static Moment advisedIn(String refusal) {
+        Matcher advice = Pattern.compile("--revision (\\d+)@(\\w+)").matcher(refusal);
+        assertTrue(advice.find(), refusal);
+        return Moment.atRevision(Long.parseLong(advice.group(1)), ClusterId.parseHex(advice.group(2)));
     }
 
     @ParameterizedTest
@@ -324,25 +318,70 @@ class RestoreTest extends RestoreFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anEarlierClusterIsOfferedByItsTimeIfASnapshotWithoutDataWouldTakeItsRevision(boolean byUrl) throws Exception {
+    void theAdviceKeepsItsClusterWhenTheFilesOfALaterOneArrive(boolean byUrl) throws Exception {
         storeLaterClusterWithout(".db.gz");
         acceptsLoss = !byUrl;
+        until = advisedIn(refusalOf(sourceOf(byUrl)));
+        assertEquals(" --revision 12@c1", until.asOption());
 
-        String why = refusalOf(sourceOf(byUrl));
+        store("etcd", "c2/2026-01-03T000000Z", 11);
+        acceptsLoss = true;
 
-        assertTrue(why.matches(".*To restore c1/.* and the changes after it .* --at .*"), why);
+        // A replay needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
+        String next = refusalOf(sourceOf(byUrl));
+        assertTrue(next.contains("To restore c1/") && !next.contains("c2/"), next);
     }
 
     @Test
-    void anEarlierClusterIsOfferedByItsTimeIfASnapshotWithoutDescriptionMayTakeItsRevision() throws Exception {
+    void aSnapshotWithoutDataIsNeverOffered() throws Exception {
+        storeLaterClusterWithout(".db.gz");
+        Files.delete(directory.resolve("store/etcd/" + store("etcd", "c2/2026-01-03T000000Z", 11) + ".db.gz"));
+
+        String why = refusalOf("latest");
+
+        assertTrue(why.matches(".*To restore c1/.* --revision 12@c1.*"), why);
+    }
+
+    @Test
+    void acceptingALossIsOnlyAdvisedWithTheClusterOfARevision() throws Exception {
         storeLaterClusterWithout(".json");
         acceptsLoss = false;
         until = Moment.atRevision(12);
 
         String why = refusalOf("latest");
 
-        assertTrue(why.matches(".*To restore c1/.* and the changes after it .* --at .*"), why);
+        assertTrue(why.matches(".*To restore c1/.* --revision 12@c1 --accept-data-loss"), why);
         assertFalse(why.contains("add --accept-data-loss"), why);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusesARevisionThatALaterClusterHasRecordedBeforeItsFirstSnapshot(boolean byUrl) throws Exception {
+        storeWithChangesUpTo12();
+        SnapshotId later = store("etcd", "c2/2126-01-02T000000Z", 20);
+        byte[] changes = FetchedChangesTest.content(9, 12);
+        fake.snapshots
+                .orElseThrow()
+                .changesOf(later.cluster())
+                .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(60), 0, false), file -> file.write(changes));
+        fake.tag = "c2 replaces c1";
+        acceptsLoss = false;
+        until = Moment.atRevision(12);
+
+        String why = refusalOf(sourceOf(byUrl));
+
+        assertTrue(why.contains("the store has changes of the later cluster c2"), why);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusesARevisionOfAClusterWithoutSnapshots(boolean byUrl) throws Exception {
+        storeWithChangesUpTo12();
+        until = Moment.atRevision(12, ClusterId.parseHex("c2"));
+
+        String why = failure(ExitCode.CONFIGURATION, sourceOf(byUrl), true);
+
+        assertTrue(why.matches(".*(no snapshot of cluster c2|cluster c2 has no snapshot).*"), why);
     }
 
     private void storeLaterClusterWithout(String file) throws IOException {
@@ -375,7 +414,7 @@ class RestoreTest extends RestoreFixture {
         store("etcd", "c1/2026-01-02T000000Z", 9);
         until = Moment.at(Instant.parse("2126-01-01T00:00:00Z"));
         String future = failure(ExitCode.REFUSED, "latest", true);
-        assertTrue(future.matches(".*is in the future.*--revision 9 .snapshot c1/2026-01-02T000000Z.*"), future);
+        assertTrue(future.matches(".*is in the future.*--revision 9@c1 .snapshot c1/2026-01-02T000000Z.*"), future);
 
         until = Moment.at(Instant.parse("2026-01-01T00:00:00Z"));
         assertTrue(failure(ExitCode.CONFIGURATION, "latest", true).contains("is known to be that old"));

@@ -100,6 +100,9 @@ final class EveryOptionTest {
             help plna                                              | did you mean plan?
             snapshot restore c1/2026-12-17T120000Z --at 2026-12-17T12:30:00+01:00 --yes | run: etcd-aws snapshot restore latest --at 2026-12-17T11:30:00Z (
             snapshot export c1/2026-12-17T120000Z a.db --revision 7 | run: etcd-aws snapshot export latest a.db --revision 7
+            snapshot export c1/2026-12-17T120000Z a.db --revision 7@c1 | run: etcd-aws snapshot export latest a.db --revision 7@c1
+            snapshot restore latest --revision 7@c1/2026           | 'c1/2026' is not a cluster's id
+            snapshot restore latest --revision @c1                 | '' is not a revision
             snapshot prune                                         | nothing is pruned while changes.retention is ambiguous
             snapshot prune --timeout 5M                            | --timeout 5M is read as minutes
             """)

@@ -412,26 +412,21 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                                 .equals(earlier.version().cluster()));
     }
 
-    /** For data without recorded changes, which has a name. */
     public String commandFor(Candidate data) {
-        return adviceFor(data, Moment.LATEST).toString();
+        return adviceFor(data).toString();
     }
 
-    /**
-     * The command that restores exactly this data. It accepts a loss only if it would be refused without that.
-     *
-     * @param moment finds the data if it includes recorded changes
-     */
-    public Advice adviceFor(Candidate data, Moment moment) {
+    /** The command that restores exactly this data. It accepts a loss only if it would be refused without that. */
+    public Advice adviceFor(Candidate data) {
         if (data.kind() == Kind.OUT_OF_REACH) {
             return Advice.latestOn(new InstanceId(data.name()));
         }
         boolean replayed = data.kind() == Kind.CHANGES;
+        Moment moment = Moment.of(data.version());
         Advice advice = replayed
                 ? Advice.of(Advice.LATEST, moment, advisesReplace())
                 : Advice.of(data.name(), Moment.LATEST, advisesReplace());
-        Criteria exact = new Criteria(
-                !replayed, Moment.atRevision(data.version().revision()), criteria.goesBack(), advisesReplace(), false);
+        Criteria exact = new Criteria(!replayed, moment, criteria.goesBack(), advisesReplace(), false);
         boolean isRefused = exact.whyNodesMayServe(seen).isPresent()
                 || new DataChoice(exact, known, seen).objection(data).isPresent();
         return isRefused ? advice.acceptingLoss() : advice;

@@ -50,8 +50,12 @@ public record KnownData(
     }
 
     public KnownData without(Candidate damaged) {
+        return without(List.of(damaged));
+    }
+
+    public KnownData without(List<Candidate> damaged) {
         return new KnownData(
-                candidates.stream().filter(it -> !it.equals(damaged)).toList(),
+                candidates.stream().filter(it -> !damaged.contains(it)).toList(),
                 unreadable,
                 unlisted,
                 gaps,

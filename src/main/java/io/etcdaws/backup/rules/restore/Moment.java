@@ -11,7 +11,7 @@ import java.util.Set;
  * The point in a cluster's history that an operator asks for: a time, a revision, or neither for the end. A time selects data only after
  * {@code MomentProof} has found its revision.
  *
- * @param cluster the one that served at the time
+ * @param cluster the one that served at the time, or that the operator has named with the revision
  * @param later the snapshots that were saved after the time. One with the same revision may have other users
  * @param exact false if the revision is only that of the last snapshot before the time
  */
@@ -36,6 +36,15 @@ public record Moment(
         return new Moment(Optional.empty(), OptionalLong.of(revision));
     }
 
+    public static Moment atRevision(long revision, ClusterId cluster) {
+        return new Moment(Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), true);
+    }
+
+    /** The moment to advise for some data. It names the cluster, because another one with the same revision may appear later. */
+    public static Moment of(DataVersion data) {
+        return new Moment(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), true);
+    }
+
     public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataVersion> later) {
         return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true);
     }
@@ -49,6 +58,11 @@ public record Moment(
 
     public boolean isLatest() {
         return equals(LATEST);
+    }
+
+    /** Whether it is a revision that any cluster may have. */
+    public boolean leavesClusterOpen() {
+        return revision.isPresent() && cluster.isEmpty();
     }
 
     /** Whether a revision belongs to the state of this moment. */
@@ -85,6 +99,12 @@ public record Moment(
 
     /** As the operator types it, after a space; empty for the latest. */
     public String asOption() {
-        return time.map(it -> " --at " + it).orElse(revision.isPresent() ? " --revision " + revision.getAsLong() : "");
+        if (time.isPresent()) {
+            return " --at " + time.get();
+        }
+        return revision.isEmpty()
+                ? ""
+                : " --revision " + revision.getAsLong()
+                        + cluster.map(it -> "@" + it).orElse("");
     }
 }

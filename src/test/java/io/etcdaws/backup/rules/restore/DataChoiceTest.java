@@ -196,7 +196,7 @@ class DataChoiceTest {
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
         assertEquals(
                 Advice.latestOn(Samples.instance(2).id()),
-                choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow(), Moment.LATEST));
+                choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow()));
 
         Candidate own = withoutQuorum(1, 60);
         assertEquals(Optional.of(own), choice().bestBeside(Optional.of(snapshot)));
