@@ -358,12 +358,7 @@ class RestoreTest extends RestoreFixture {
     @ValueSource(booleans = {true, false})
     void refusesARevisionThatALaterClusterHasRecordedBeforeItsFirstSnapshot(boolean byUrl) throws Exception {
         storeWithChangesUpTo12();
-        SnapshotId later = store("etcd", "c2/2126-01-02T000000Z", 20);
-        byte[] changes = FetchedChangesTest.content(9, 12);
-        fake.snapshots
-                .orElseThrow()
-                .changesOf(later.cluster())
-                .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(60), 0, false), file -> file.write(changes));
+        recordChangesUpTo12(store("etcd", "c2/2126-01-02T000000Z", 20).cluster(), Samples.T0.plusSeconds(60));
         fake.tag = "c2 replaces c1";
         acceptsLoss = false;
         until = Moment.atRevision(12);
@@ -401,12 +396,16 @@ class RestoreTest extends RestoreFixture {
 
     private SnapshotId storeWithChangesUpTo12() throws IOException {
         SnapshotId id = store("etcd", "c1/2001-01-01T000000Z", 8);
+        recordChangesUpTo12(id.cluster(), Samples.T0.plusSeconds(12));
+        return id;
+    }
+
+    private void recordChangesUpTo12(ClusterId cluster, Instant at) throws IOException {
         byte[] changes = FetchedChangesTest.content(9, 12);
         fake.snapshots
                 .orElseThrow()
-                .changesOf(id.cluster())
-                .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(12), 0, false), file -> file.write(changes));
-        return id;
+                .changesOf(cluster)
+                .write(new ChangeFile(9, 12, at, 0, false), file -> file.write(changes));
     }
 
     @Test
