@@ -1,6 +1,7 @@
 package io.etcdaws.it.maintenance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.EtcdGateway;
@@ -20,12 +21,16 @@ import org.junit.jupiter.api.Test;
 class UpgradeIT extends WholeProgramTest {
     @Test
     void aClusterOfEee2aa00WhoseEtcdHasItsOwnTokenIsUpgraded() {
-        upgrade("eee2aa00", groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod"));
+        List<String> token = upgrade("eee2aa00", groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod"));
+
+        assertEquals(List.of(), token);
     }
 
     @Test
     void aClusterOfFb450a68WithAUniqueTokenIsUpgraded() {
-        upgrade("fb450a68", groupOf(3));
+        List<String> token = upgrade("fb450a68", groupOf(3));
+
+        assertLinesMatch(List.of("ETCD_INITIAL_CLUSTER_TOKEN=etcd-cluster-[0-9a-f]+"), token);
     }
 
     @Test
@@ -38,17 +43,18 @@ class UpgradeIT extends WholeProgramTest {
         upgrade("5e8e247d", groupOf(3));
     }
 
-    private void upgrade(String commit, LabGroup group) {
+    /** Returns the token lines that all peers files had before and after the upgrade. */
+    private List<String> upgrade(String commit, LabGroup group) {
         group.nodes().forEach(node -> node.withRelease(commit));
         LiveGroup live = live(group).formed();
         String cluster = LabGroup.clusterId(group.node(0));
         Map<String, String> tags = Map.of("etcd-aws:cluster-id", cluster);
         Awaitility.await("the tag").until(() -> group.cloud().tags().equals(tags));
         Set<Entry> members = Set.copyOf(live.recorder().members());
+        List<String> token = awaitSameTokenLines(group);
 
         for (LabNode node : live.running()) {
             awaitWrites(live);
-            List<String> token = tokenLines(node);
             node.machine().powerOff();
             node.upgrade();
             node.machine().boot();
@@ -66,6 +72,19 @@ class UpgradeIT extends WholeProgramTest {
         live.verify();
         assertEquals(tags, group.cloud().tags());
         assertTrue(live.running().stream().map(LabGroup::clusterId).allMatch(cluster::equals));
+        return token;
+    }
+
+    /** A node that starts after the others have quorum joins without the token. Its periodic mode adds it later. */
+    private static List<String> awaitSameTokenLines(LabGroup group) {
+        return Awaitility.await("the same token in all peers files")
+                .until(
+                        () -> group.nodes().stream()
+                                .map(UpgradeIT::tokenLines)
+                                .distinct()
+                                .toList(),
+                        tokens -> tokens.size() == 1)
+                .get(0);
     }
 
     private static List<String> tokenLines(LabNode node) {
