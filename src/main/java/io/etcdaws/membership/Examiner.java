@@ -89,7 +89,8 @@ public final class Examiner {
                 stopped.filter(StoppedData::hasShortLog).isPresent(),
                 stopped.flatMap(StoppedData::rolledBackFrom),
                 latest,
-                new StartLock(peersFile).startedSinceBoot(now));
+                new StartLock(peersFile).startedSinceBoot(now),
+                entries.member());
     }
 
     /** Makes a trial if etcd has just failed with this data. That may take minutes. */

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param rolledBackFrom see {@link StoppedData#rolledBackFrom}
  * @param trial the latest, if etcd has failed with this data
  * @param startedByOnce whether one-shot mode has let etcd start since the last boot
+ * @param lastMember the member that has last run on this node, by a note outside its data
  */
 public record Examination(
         Optional<Flaw> flaw,
@@ -25,12 +26,21 @@ public record Examination(
         boolean shortLog,
         Optional<StoppedData.Noted> rolledBackFrom,
         Optional<Trial> trial,
-        boolean startedByOnce) {
+        boolean startedByOnce,
+        Optional<Identity> lastMember) {
     public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
 
     /** Nothing was examined. */
-    public static final Examination NONE =
-            new Examination(Optional.empty(), Optional.empty(), 0, 0, false, Optional.empty(), Optional.empty(), false);
+    public static final Examination NONE = new Examination(
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            0,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty());
 
     /** What is wrong with the data of a member. The evidence says what was found. */
     public record Flaw(Kind kind, Identity of, List<String> evidence) {
@@ -74,6 +84,14 @@ public record Examination(
     /** These findings with another proof, unless they have one. */
     public Examination orElse(Optional<Flaw> other) {
         return new Examination(
-                flaw.or(() -> other), etcdError, rebuilds, freeBytes, shortLog, rolledBackFrom, trial, startedByOnce);
+                flaw.or(() -> other),
+                etcdError,
+                rebuilds,
+                freeBytes,
+                shortLog,
+                rolledBackFrom,
+                trial,
+                startedByOnce,
+                lastMember);
     }
 }

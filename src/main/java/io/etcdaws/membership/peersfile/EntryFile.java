@@ -15,6 +15,8 @@ import java.util.OptionalLong;
 
 /** Keeps the highest log entry beside the peers file, as one line: {@code CLUSTER MEMBER ENTRY}. */
 public final class EntryFile implements EntryStore {
+    private record Line(Identity of, long entry) {}
+
     private final Path peersFile;
     private final DataFiles data;
 
@@ -39,15 +41,25 @@ public final class EntryFile implements EntryStore {
 
     /** Empty if the file is missing, cannot be read, or is about another member. */
     public Optional<StoppedData.Noted> read(Identity of) {
+        return line().filter(it -> it.of.equals(of)).map(it -> new StoppedData.Noted(it.entry, path().toString()));
+    }
+
+    /** Empty if the file is missing or cannot be read. */
+    public Optional<Identity> member() {
+        return line().map(Line::of);
+    }
+
+    private Optional<Line> line() {
         try {
             String[] words = new SharedFile(path())
                     .readText(64 * LimitedFile.KIB)
                     .strip()
                     .split("\\s+", 4);
-            return words.length >= 3
-                            && of.equals(new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])))
-                    ? Optional.of(new StoppedData.Noted(Long.parseLong(words[2]), path().toString()))
-                    : Optional.empty();
+            if (words.length < 3) {
+                return Optional.empty();
+            }
+            Identity of = new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0]));
+            return Optional.of(new Line(of, Long.parseLong(words[2])));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -42,7 +42,7 @@ record RoundStart(Run run, boolean etcdWasDown) {
         boolean differs = difference
                 .filter(flaw -> contents.dataDirectory().identity().equals(Optional.of(flaw.of())))
                 .isPresent();
-        boolean gone = run.isPeriodic() && contents.dataDirectory().isEmpty();
+        boolean gone = contents.dataDirectory().isEmpty();
         if (run.policy().role() == Role.PROXY
                 || !(differs || gone || etcdWasDown || contents.etcdEndedEarly() || wouldStartWithShortLog(run))) {
             return Optional.of(contents);

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A data volume is put back from an earlier snapshot of it. The root volume, with the peers file, stays. */
+/** A data volume is put back from an earlier snapshot of it, or emptied. The root volume, with the peers file, stays. */
 class RolledBackVolumeIT extends WholeProgramTest {
     private static final int WRITES = 10;
 
@@ -41,6 +41,30 @@ class RolledBackVolumeIT extends WholeProgramTest {
         behind.machine().boot();
         bootWithSnapshot(rolledBack);
         awaitAdvice(rolledBack);
+        intact.machine().boot();
+
+        live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));
+    }
+
+    @Test
+    void anEmptiedMemberDoesNotVoteForOneThatMissedItsFirstStart() {
+        LiveGroup live = live(groupOf(3), node -> {});
+        live.withoutInvariants();
+        LabNode intact = live.group().node(0);
+        LabNode behind = live.group().node(1);
+        LabNode emptied = live.group().node(2);
+        live.switchOn(intact);
+        live.switchOn(behind);
+        LabGroup.awaitHealthy(List.of(intact, behind));
+        behind.machine().powerOff();
+        live.switchOn(emptied);
+        writeAndLosePower(List.of(intact, emptied));
+
+        emptied.wipeData();
+        behind.machine().boot();
+        emptied.machine().boot();
+        Awaitility.await("--once")
+                .until(() -> ProgramLogs.messages(emptied).anyMatch(it -> it.contains("the cluster to regain quorum")));
         intact.machine().boot();
 
         live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));

@@ -39,6 +39,7 @@ class EntryFileTest {
 
         assertEquals("c1 ffffffffffffffff 42\n", Files.readString(path));
         assertEquals(Optional.of(new StoppedData.Noted(42, path.toString())), file().read(OWN));
+        assertEquals(Optional.of(OWN), file().member());
     }
 
     @ParameterizedTest

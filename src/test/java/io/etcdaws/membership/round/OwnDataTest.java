@@ -157,7 +157,8 @@ final class OwnDataTest extends ReconcilerFixture {
         files.hasShortLog = true;
         var flaw =
                 OWN.identity().map(own -> new Examination.Flaw(Examination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
-        files.found = new Examination(flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false);
+        files.found = new Examination(
+                flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false, Optional.empty());
         startWithTag("c1");
         identified();
         scanFails(Kind.UNREACHABLE);

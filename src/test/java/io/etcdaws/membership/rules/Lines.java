@@ -193,7 +193,8 @@ public final class Lines {
                         words.contains("other-version")
                                 ? Optional.of(new Trial(Trial.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),
-                        false);
+                        false,
+                        Optional.empty());
     }
 
     /**

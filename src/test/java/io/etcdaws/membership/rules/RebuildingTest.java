@@ -196,7 +196,8 @@ class RebuildingTest {
                         false,
                         Optional.empty(),
                         Optional.empty(),
-                        false));
+                        false,
+                        Optional.empty()));
 
         assertEquals(reported, Conditions.of(seen, scene.policy()).toString().contains("the error \"in use\""));
     }

@@ -144,7 +144,8 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 hasShortLog(),
                 stopped().flatMap(StoppedData::rolledBackFrom),
                 trial,
-                machine.allowedAt >= machine.bootedAt);
+                machine.allowedAt >= machine.bootedAt,
+                machine.notedEntry.keySet().stream().findFirst());
     }
 
     @Override
