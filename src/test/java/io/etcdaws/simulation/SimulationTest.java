@@ -163,6 +163,21 @@ final class SimulationTest {
     }
 
     @Test
+    void aFounderThatLostItsDataDoesNotElectAMemberThatMissedItsStart() {
+        assertHolds(Plan.of(616025428, 1, 7));
+    }
+
+    @Test
+    void aTerminatingInstanceCannotBeDetachedDuringAShutdown() {
+        assertHolds(Plan.of(616044116, 1, 7));
+    }
+
+    @Test
+    void aPausedRecorderThatSavesOnceAndLeavesIsATakeover() {
+        assertHolds(Plan.of(616023852, 1, 7));
+    }
+
+    @Test
     void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
         assertHolds(new Plan(
                 5480132761104921085L,

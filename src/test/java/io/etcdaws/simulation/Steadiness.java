@@ -33,6 +33,11 @@ public final class Steadiness {
         }
     }
 
+    /** A paused program may record once more and end between two looks. Its stand-in then has to take over again. */
+    public void programGoesOn() {
+        changedAt = world.time.now();
+    }
+
     /** Whether periodic mode runs there, has seen its member, and can call it. */
     boolean isAttended(SimulatedInstance machine) {
         return world.calls.lost + world.calls.slow == 0

@@ -130,6 +130,12 @@ public final class AwsModel {
         return heldFor(millis, group -> group.clusterTag().filter(which).isPresent());
     }
 
+    public boolean wasTaggedWithin(long millis, Predicate<ClusterTag> which) {
+        return !heldFor(
+                Math.min(millis, world.time.now() - history.getFirst().at()),
+                group -> group.clusterTag().filter(which).isEmpty());
+    }
+
     /** Whether the group's tag says that the operator gave that cluster up. */
     public boolean isGivenUp(ClusterId cluster) {
         return tag.filter(it -> it.replaced().contains(cluster.toString())).isPresent();
@@ -189,8 +195,9 @@ public final class AwsModel {
         }
     }
 
+    /** AWS refuses to detach an instance that it is terminating. */
     public void detach(SimulatedInstance machine) {
-        if (machine.inGroup) {
+        if (machine.inGroup && !machine.isLeaving()) {
             machine.inGroup = false;
             changed();
         }

@@ -311,6 +311,7 @@ public final class Program {
         if (process.stopped()) {
             world.note(machine.id.value(), "the program goes on");
             pausedAt = world.time.now();
+            world.steadiness.programGoesOn();
             world.time.resume(process);
         }
     }
