@@ -100,7 +100,7 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
     }
 
     /** The plan that a seed stands for. An even seed has the shipped shape, if the range of nodes allows that. */
-    static Plan of(long seed, int fewest, int most) {
+    public static Plan of(long seed, int fewest, int most) {
         boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
         return shipped
                 ? draw(seed, Math.max(fewest, FEWEST_SHIPPED_NODES), most, true)

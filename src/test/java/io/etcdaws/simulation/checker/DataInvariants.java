@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.checker;
 
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -234,7 +235,16 @@ public record DataInvariants(Simulation world) {
 
         @Override
         public void setsAside(SimulatedInstance machine) {
-            check(machine, "the data on " + machine + " is set aside", () -> false);
+            check(
+                    machine,
+                    "the data on " + machine + " is set aside",
+                    () -> mayHaveSeenRestore(machine) && world.excusedBy.wrongAwsAnswer());
+        }
+
+        /** Whether an outdated answer of AWS can still show a restore that replaces this machine's data. */
+        private boolean mayHaveSeenRestore(SimulatedInstance machine) {
+            ClusterId cluster = Objects.requireNonNull(machine.data).cluster;
+            return world.aws.wasTaggedWithin(AwsModel.REMEMBERED + MAX_AGE, tag -> isRestoreOfOther(tag, cluster));
         }
 
         private void check(SimulatedInstance machine, String what, BooleanSupplier excused) {
@@ -274,8 +284,11 @@ public record DataInvariants(Simulation world) {
         }
 
         private boolean isReplaced(DataDisk data) {
-            return world.aws.isGivenUp(data.cluster)
-                    || world.aws.isTagged(tag -> tag.restore().isPresent() && !tag.names(data.cluster));
+            return world.aws.isGivenUp(data.cluster) || world.aws.isTagged(tag -> isRestoreOfOther(tag, data.cluster));
+        }
+
+        private static boolean isRestoreOfOther(ClusterTag tag, ClusterId cluster) {
+            return tag.restore().isPresent() && !tag.names(cluster);
         }
     }
 

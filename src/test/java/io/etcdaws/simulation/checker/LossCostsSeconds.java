@@ -120,6 +120,11 @@ public final class LossCostsSeconds extends Invariant {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether a restore on this machine cannot read the revision of some node now. */
+    public boolean hasUnreadableData(SimulatedInstance here) {
+        return world.aws.inGroup().anyMatch(other -> other.runs() && other.data != null && !isReadable(other, here));
+    }
+
     private boolean isReadable(SimulatedInstance machine, SimulatedInstance here) {
         SimulatedEtcd process = machine.etcd;
         return machine == here
@@ -158,7 +163,7 @@ public final class LossCostsSeconds extends Invariant {
     /**
      * Checks the data that a restore puts in place.
      *
-     * @param uncheckedSince when the group was tagged, if the operator gave {@code --accept-data-loss}
+     * @param uncheckedSince when the group was tagged, if the operator accepted a loss, or replaces data that could not be read
      */
     public void placed(Entry restored, SimulatedInstance here, Predicate<Write> accepted, OptionalLong uncheckedSince) {
         Map<String, String> values = restored.state().keys().values();

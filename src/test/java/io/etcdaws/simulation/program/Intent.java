@@ -15,6 +15,9 @@ public final class Intent {
 
     boolean acceptsSuspect;
 
+    /** Whether the operator gave {@code --replace} although the data of a node could not be read. */
+    boolean replacesUnread;
+
     /** Whether the command is {@code snapshot bootstrap}. */
     boolean isFirst;
 

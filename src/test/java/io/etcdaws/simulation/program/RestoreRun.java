@@ -147,6 +147,7 @@ public final class RestoreRun extends SimulatedPorts {
             }
             if (request.replace()) {
                 intent.givenUp.addAll(outOfReach);
+                intent.replacesUnread |= world.losses.hasUnreadableData(machine);
             }
             taggedAt = world.time.now();
             restore.apply(plan);
@@ -218,7 +219,8 @@ public final class RestoreRun extends SimulatedPorts {
         }
         world.moments.placed(data);
         Intent begun = machine.unfinished.orElse(intent);
-        OptionalLong uncheckedSince = begun.request.acceptsLoss() ? OptionalLong.of(taggedAt) : OptionalLong.empty();
+        OptionalLong uncheckedSince =
+                begun.request.acceptsLoss() || begun.replacesUnread ? OptionalLong.of(taggedAt) : OptionalLong.empty();
         world.losses.placed(Objects.requireNonNull(data.committed), machine, begun::acceptsLossOf, uncheckedSince);
     }
 
