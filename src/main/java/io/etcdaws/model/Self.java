@@ -48,6 +48,12 @@ public final class Self {
         return matchesNameOrAddress(member, observation) || (!member.started() && isHere(member, observation));
     }
 
+    /** Whether a note outside the data shows that the member has run on this node, whatever the list says. */
+    public static boolean hasRunHere(Member member, ClusterView view, Observation observation) {
+        DataDirectory.Identity identity = new DataDirectory.Identity(member.id(), view.id());
+        return observation.dataDirectory().examination().lastMember().equals(Optional.of(identity));
+    }
+
     /** Whether one of the member's peer URLs leads to this node. */
     public static boolean isHere(Member member, Observation observation) {
         Node self = observation.self();

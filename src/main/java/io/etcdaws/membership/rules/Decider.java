@@ -12,7 +12,6 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.GroupLoss;
 import io.etcdaws.membership.rules.lifecycle.WarmPool;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange.Remove;
@@ -149,15 +148,13 @@ public final class Decider {
     /** Whether the cluster has added this node, and its etcd can start for the first time. */
     private boolean isAdded(Listed node) {
         // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
+        // Members without a quorum may have missed a start. Without its log, this member could elect one that lacks
+        // writes.
         return !node.own.started()
                 && !observation.dataDirectory().isOf(node.own)
-                && (node.hasQuorum || !(Self.isElsewhere(node.own, observation) || hasRunHere(node)));
-    }
-
-    /** Members without a quorum may have missed its start. Without its log, it could elect one of them, which lacks writes. */
-    private boolean hasRunHere(Listed node) {
-        Identity member = new Identity(node.own.id(), node.view.id());
-        return observation.dataDirectory().examination().lastMember().equals(Optional.of(member));
+                && (node.hasQuorum
+                        || !(Self.isElsewhere(node.own, observation)
+                                || Self.hasRunHere(node.own, node.view, observation)));
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {

@@ -134,6 +134,16 @@ class ConditionsTest {
     }
 
     @Test
+    void aNodeThatLostItsDataAdvisesOnlyWhatCanBringTheQuorumBack() {
+        Scene ofThree = scene("a voter not-serving", "b voter no-quorum", "c voter not-serving")
+                .data("empty");
+        Scene ofTwo = scene("a voter not-serving", "b voter no-quorum").data("empty");
+
+        has(Kind.NO_QUORUM, "its data directory is empty", "Otherwise bring back i-0000000c:", ofThree);
+        has(Kind.NO_QUORUM, "its data directory is empty", "on a node that still has its data (i-0000000b)", ofTwo);
+    }
+
+    @Test
     void theFixForALostQuorumDoesNotContradictARestore() {
         Scene scene = scene("a voter no-quorum", "b voter not-serving", "c voter not-serving");
         has(Kind.NO_QUORUM, "1 of its 3 voters", "Terminate an instance only if it cannot come back", scene);

@@ -5,6 +5,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Self;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
@@ -48,10 +49,23 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                     "restore a snapshot on " + whereToRestore(gone) + ": " + RESTORE
                             + ". The others then join it. See \"Quorum lost\" in docs/runbooks.md");
         }
-        return condition(
-                "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters",
-                toBringBack(
-                        missing.stream().filter(voter -> !gone.contains(voter)).toList()));
+        String finding = "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters";
+        Optional<Member> emptied = Self.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
+        List<Member> lost =
+                Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
+        String fix = voters - lost.size() < ClusterView.quorumOf(voters)
+                ? "restore a snapshot on " + whereToRestore(lost) + ": " + RESTORE
+                : toBringBack(
+                        missing.stream().filter(voter -> !lost.contains(voter)).toList());
+        return emptied.isEmpty()
+                ? condition(finding, fix)
+                : condition(
+                        finding + ", and this node's member cannot vote, because its data directory is empty",
+                        "put this node's data back if you have moved it. Otherwise " + fix);
+    }
+
+    private boolean hasLostItsData(Member own) {
+        return seen.dataDirectory().isEmpty() && (own.started() || Self.hasRunHere(own, view, seen));
     }
 
     private Condition condition(String finding, String fix) {
