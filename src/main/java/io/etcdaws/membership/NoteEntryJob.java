@@ -43,7 +43,8 @@ public record NoteEntryJob(JobParts parts, EntryStore store) implements Job<Note
     public Optional<Work<State>> due(State state, Occasion occasion) {
         Observation seen = occasion.seen();
         boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own && own.api() == PeerState.Api.V2;
-        boolean mayRun = seen.dataDirectory().holdsData() || seen.ownEtcd() instanceof PeerState.Serving;
+        // etcd can start in an empty directory long before the next round sees that.
+        boolean mayRun = !seen.dataDirectory().isUnknown() || seen.ownEtcd() instanceof PeerState.Serving;
         return Work.when(
                 mayRun && !lacksV3 && occasion.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
                     State after = new State(

@@ -99,8 +99,13 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         steps = steps.stream().sorted(Comparator.comparingLong(Step::at)).toList();
     }
 
+    /** The same faults with other delays and races. */
+    Plan retimed(int timing) {
+        return new Plan(seed + timing, nodes, version, options, steps, quietAt);
+    }
+
     /** The plan that a seed stands for. An even seed has the shipped shape, if the range of nodes allows that. */
-    public static Plan of(long seed, int fewest, int most) {
+    static Plan of(long seed, int fewest, int most) {
         boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
         return shipped
                 ? draw(seed, Math.max(fewest, FEWEST_SHIPPED_NODES), most, true)

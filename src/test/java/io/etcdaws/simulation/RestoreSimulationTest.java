@@ -177,7 +177,8 @@ final class RestoreSimulationTest {
     void aHungMajorityThatRecoversJustBeforeTheTagKeepsItsClusterDespiteAnAcceptedLoss() {
         List<String> lines = new ArrayList<>();
         try (VirtualActors actors = new VirtualActors()) {
-            assertEquals(Optional.empty(), Simulation.explain(Plan.of(75025548, 1, 7), actors, lines::add));
+            assertEquals(
+                    Optional.empty(), Simulation.explain(Plan.of(75025548, 1, 7).retimed(6), actors, lines::add));
         }
 
         assertTrue(lines.stream().anyMatch(it -> it.contains("Its cluster may have accepted writes since then")));

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @ExtendWith(QuietLog.class)
 final class SimulationTest {
@@ -92,18 +94,38 @@ final class SimulationTest {
         assertEquals(Optional.empty(), Simulation.run(plan, actors));
     }
 
+    static Stream<Arguments> rareExcuses() {
+        List<Step> atRootVolume = List.of(
+                new Step(8_511, Kind.GIVE_UP, 2, 22),
+                new Step(22_683, Kind.GIVE_UP, 1, 13),
+                new Step(27_341, Kind.REPLACE_ROOT_VOLUMES, 1, 31),
+                new Step(37_070, Kind.INTERRUPT, 2, 24),
+                new Step(39_350, Kind.SCALE_OUT, 2, 22));
+        List<Step> duringLookUp = List.of(
+                new Step(2_960, Kind.INTERRUPT, 2, 15),
+                new Step(11_432, Kind.AWS_LAGS, 1, 22),
+                new Step(16_294, Kind.PAUSE_MACHINE, 2, 23),
+                new Step(39_796, Kind.AWS_FAILS, 1, 32));
+        return Stream.of(
+                Arguments.of(
+                        new Plan(3, 3, Version.V3_4, Set.of(Option.HOOKS), atRootVolume, 65_000),
+                        "INTERRUPTED_AT_ROOT_VOLUME"),
+                Arguments.of(
+                        new Plan(2451, 5, Version.V3_5_OLD, Set.of(Option.HOOKS), duringLookUp, 65_000),
+                        "CHANGE_DURING_LOOK_UP"),
+                Arguments.of(Plan.of(229030564, 1, 7), "OUTSIDE_THE_GROUP"),
+                Arguments.of(Plan.of(229034050, 1, 7), "LAST_SNAPSHOT_DELETED"),
+                Arguments.of(Plan.of(616045446, 1, 7), "WRITE_DURING_RESTORE"),
+                Arguments.of(Plan.of(616009114, 1, 7).retimed(1), "WRONG_AWS_ANSWER"),
+                Arguments.of(Plan.of(618000340, 1, 7), "FIRST_SNAPSHOT_TOO_RECENT"));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "229005518, INTERRUPTED_AT_ROOT_VOLUME",
-        "229030564, OUTSIDE_THE_GROUP",
-        "229034050, LAST_SNAPSHOT_DELETED",
-        "613022490, WRITE_DURING_RESTORE",
-        "613037490, CHANGE_DURING_LOOK_UP"
-    })
-    void whatANodeCannotKnowIsCountedAsAnExcuse(long seed, String excuse) {
+    @MethodSource("rareExcuses")
+    void whatANodeCannotKnowIsCountedAsAnExcuse(Plan plan, String excuse) {
         List<String> told = new ArrayList<>();
 
-        assertEquals(Optional.empty(), Simulation.explain(Plan.of(seed, 1, 7), actors, told::add));
+        assertEquals(Optional.empty(), Simulation.explain(plan, actors, told::add));
 
         assertTrue(told.stream().anyMatch(line -> line.contains(excuse)));
     }
@@ -174,7 +196,17 @@ final class SimulationTest {
 
     @Test
     void aPausedRecorderThatSavesOnceAndLeavesIsATakeover() {
-        assertHolds(Plan.of(616023852, 1, 7));
+        assertHolds(Plan.of(616023852, 1, 7).retimed(13));
+    }
+
+    @Test
+    void theAdviceRestoresTheOnlySnapshotAlthoughItIsSuspect() {
+        assertHolds(Plan.of(617018446, 1, 7));
+    }
+
+    @Test
+    void theAdviceAfterARefusedTagDoesNotGoBackInAClusterThatServesByThen() {
+        assertHolds(Plan.of(617025595, 1, 7));
     }
 
     @Test
@@ -218,9 +250,7 @@ final class SimulationTest {
     /** Also runs the plan with nine other timings. */
     private void assertHolds(Plan plan) {
         for (int i = 0; i < 10; i++) {
-            Plan timed = new Plan(
-                    plan.seed() + i, plan.nodes(), plan.version(), plan.options(), plan.steps(), plan.quietAt());
-            assertEquals(Optional.empty(), Simulation.run(timed, actors));
+            assertEquals(Optional.empty(), Simulation.run(plan.retimed(i), actors));
         }
     }
 

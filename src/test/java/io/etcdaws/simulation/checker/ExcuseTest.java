@@ -1,7 +1,6 @@
 package io.etcdaws.simulation.checker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.Coverage;
 import io.etcdaws.simulation.Plan;
@@ -46,28 +45,15 @@ final class ExcuseTest {
         assertEquals(List.of(Excuse.MAJORITY_LOST), excusesOf(1, Set.of()));
     }
 
-    @Test
-    void aWriteIsExcusedIfHungNodesAcceptItWhileTheirUnreadDataIsReplaced() {
-        assertTrue(excusesOf(Plan.of(616045446, 1, 7)).contains(Excuse.WRITE_DURING_RESTORE));
-    }
-
-    @Test
-    void dataIsSetAsideForARestoreThatOnlyAnOutdatedTagStillShows() {
-        assertTrue(excusesOf(Plan.of(616009114, 1, 7)).contains(Excuse.WRONG_AWS_ANSWER));
-    }
-
     /** One instance is terminated without a notice. */
     private static List<Excuse> excusesOf(int nodes, Set<Plan.Option> options) {
-        return excusesOf(new Plan(
+        Plan plan = new Plan(
                 1,
                 nodes,
                 EtcdModel.Version.V3_5,
                 options,
                 List.of(new Step(60_000, Step.Kind.TERMINATE, 0, 1)),
-                65_000));
-    }
-
-    private static List<Excuse> excusesOf(Plan plan) {
+                65_000);
         List<Excuse> needed = new ArrayList<>();
         try (VirtualActors actors = new VirtualActors()) {
             assertEquals(Optional.empty(), Simulation.run(plan, actors, new Coverage(), needed::add));

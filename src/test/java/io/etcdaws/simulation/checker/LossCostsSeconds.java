@@ -156,8 +156,9 @@ public final class LossCostsSeconds extends Invariant {
 
     private boolean excusesLateRecording(Kept write) {
         Long first = firstSnapshotAt.get(write.cluster().toString());
-        return world.excuses(
-                Excuse.FIRST_SNAPSHOT_TOO_RECENT, first != null && write.steadyAt - first < RECORDED_AFTER);
+        // A member without etcd-aws can have the first turn. The recording then begins with a takeover.
+        long begunAfter = world.outsiders.isEmpty() ? RECORDED_AFTER : RESUMED_AFTER;
+        return world.excuses(Excuse.FIRST_SNAPSHOT_TOO_RECENT, first != null && write.steadyAt - first < begunAfter);
     }
 
     /**

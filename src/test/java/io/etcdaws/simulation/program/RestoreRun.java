@@ -37,6 +37,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,8 @@ public final class RestoreRun extends SimulatedPorts {
     private static final int MOST_STEPS = 70;
     private static final int MOST_ADVICE = 4;
     private static final long LONGEST_THOUGHT = 30_000;
+    private static final Pattern TO_RESTORE_SUSPECT =
+            Pattern.compile("is suspect, .* run: etcd-aws snapshot restore (\\S+)( --replace)?\\. Nothing was changed");
 
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
     private final Intent intent;
@@ -157,11 +161,16 @@ public final class RestoreRun extends SimulatedPorts {
             return "is done";
         } catch (AdvisedRefusal e) {
             say(String.valueOf(e.getMessage()));
-            follow(e);
+            follow(e.advice(), String.valueOf(e.getMessage()));
             return "is refused";
         } catch (CommandFailed | IOException e) {
             say(String.valueOf(e.getMessage()));
             world.operator.reads(String.valueOf(e.getMessage()));
+            Matcher suspect = TO_RESTORE_SUSPECT.matcher(String.valueOf(e.getMessage()));
+            if (suspect.find()) {
+                follow(Advice.of(suspect.group(1), Moment.LATEST, suspect.group(2) != null), suspect.group());
+                return "is refused";
+            }
         }
         if (planned || !hasOldFile) {
             return "fails";
@@ -180,16 +189,15 @@ public final class RestoreRun extends SimulatedPorts {
         intent.goesBack |= !planned && intent.advised == 0 && intent.request.replace() && servesOrIsCorrupt;
     }
 
-    private void follow(AdvisedRefusal refusal) {
+    private void follow(Advice advice, String refusal) {
         lookAround();
-        Advice advice = refusal.advice();
         intent.request = intent.request.following(advice);
         if (advice.acceptsLoss()
                 || !intent.request.isLatest()
                 || !advice.until().isLatest()) {
             intent.givenUp.addAll(outOfReach);
         }
-        intent.acceptsSuspect |= String.valueOf(refusal.getMessage()).contains("suspect");
+        intent.acceptsSuspect |= refusal.contains("suspect");
         if (++intent.advised > MOST_ADVICE) {
             return;
         }
