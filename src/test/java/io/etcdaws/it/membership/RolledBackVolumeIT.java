@@ -56,6 +56,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
         live.switchOn(intact);
         live.switchOn(behind);
         LabGroup.awaitHealthy(List.of(intact, behind));
+        Awaitility.await("the tag").until(() -> !live.group().cloud().tags().isEmpty());
         behind.machine().powerOff();
         live.switchOn(emptied);
         writeAndLosePower(List.of(intact, emptied));
