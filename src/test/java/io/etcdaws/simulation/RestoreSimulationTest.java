@@ -124,6 +124,7 @@ final class RestoreSimulationTest {
         "229025396, the clock of the store jumps between a disputed snapshot and the verdict",
         "229041650, a member whose revision is far ahead saves a snapshot while a client writes",
         "613044616, the clock of a new cluster's first recorder is behind",
+        "620017376, a node's clock steps forward during the last snapshot of a cluster without recorded changes",
         "3328, the group shuts down into its warm pool while a client writes",
         "1534, the recorded hash is from a member with a wrong value"
     })

@@ -50,16 +50,20 @@ public final class SnapshotsOnly {
                 .flatMap(cluster -> before.stream()
                         .filter(it -> it.isOf(cluster))
                         .max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
-                .filter(last -> later.stream().anyMatch(it -> showsSameCluster(it, last, recordedSince))
+                .filter(last -> later.stream().anyMatch(it -> showsSameCluster(it, last, time, recordedSince))
                         || !mayBeFollowedByRecording(last, later, recordedSince))
                 .map(last ->
                         new Moment(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
     }
 
-    /** Whether a later snapshot shows that no other cluster served before it. If one has recorded changes between the two, a clock was wrong. */
+    /**
+     * Whether a snapshot that began after the time shows that no other cluster served then. If one has recorded changes between the two
+     * snapshots, a clock was wrong.
+     */
     private static boolean showsSameCluster(
-            DataVersion later, DataVersion last, Map<ClusterId, Instant> recordedSince) {
+            DataVersion later, DataVersion last, Instant time, Map<ClusterId, Instant> recordedSince) {
         return later.cluster().equals(last.cluster())
+                && !later.at().isBefore(time)
                 && recordedSince.values().stream().noneMatch(it -> it.isAfter(last.at()) && it.isBefore(later.at()));
     }
 

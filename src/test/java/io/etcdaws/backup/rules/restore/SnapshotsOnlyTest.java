@@ -1,0 +1,42 @@
+package io.etcdaws.backup.rules.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SnapshotsOnlyTest {
+    private static final ClusterId OLD = new ClusterId(0xc1);
+    private static final ClusterId NEW = new ClusterId(0xc2);
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+    @Test
+    void aSnapshotThatOnlyEndsAfterTheTimeDoesNotShowThatItsClusterStillServed() {
+        SnapshotsOnly.Saved withClockStep = saved(10, 1200);
+
+        assertEquals(Optional.empty(), clusterAt(100, withClockStep, 50));
+    }
+
+    @Test
+    void aSnapshotThatBeganAfterTheTimeShowsIt() {
+        assertEquals(Optional.of(OLD), clusterAt(100, saved(110, 111), 200));
+    }
+
+    private static Optional<ClusterId> clusterAt(long time, SnapshotsOnly.Saved second, long newClusterRecords) {
+        return SnapshotsOnly.momentOf(
+                        START.plusSeconds(time),
+                        List.of(saved(0, 1), second),
+                        Map.of(NEW, START.plusSeconds(newClusterRecords)))
+                .flatMap(Moment::cluster);
+    }
+
+    private static SnapshotsOnly.Saved saved(long begins, long ends) {
+        DataVersion version = new DataVersion(Optional.of(OLD), begins + 1, START.plusSeconds(begins));
+        return new SnapshotsOnly.Saved(version, START.plusSeconds(ends), true);
+    }
+}
