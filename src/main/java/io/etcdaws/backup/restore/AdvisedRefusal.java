@@ -42,15 +42,7 @@ public final class AdvisedRefusal extends CommandFailed {
         Optional<AdvisedRefusal> advised = refusal instanceof AdvisedRefusal it ? Optional.of(it) : Optional.empty();
         String why = advised.map(it -> it.why).orElse(String.valueOf(refusal.getMessage())) + ". " + loss;
         if (!request.wantsLatest() || loss.wasBetterThan(advised.flatMap(it -> it.data))) {
-            // With --replace, the meaning of a plain "latest" depends on whether the cluster serves by then.
-            boolean replace = request.replace() && !(request.isLatest() && request.wantsLatest());
-            Advice earlier = new Advice(
-                    request.source(),
-                    request.until(),
-                    Optional.of(loss.since()),
-                    replace,
-                    request.acceptsLoss(),
-                    Optional.empty());
+            Advice earlier = request.again(false).readingAsOf(Optional.of(loss.since()));
             return new AdvisedRefusal(refusal.exitCode(), why, BackupLoss.TO_READ, earlier);
         }
         return advised.<CommandFailed>map(it -> new AdvisedRefusal(it.exitCode(), why, it.purpose, it.advice, it.data))

@@ -31,24 +31,16 @@ final class Fencing {
     private final EtcdTool tool;
     private Optional<RevisionLimit> limit = Optional.empty();
 
-    /** The command that finishes this restore. */
-    private Advice again;
-
     Fencing(GroupWatch group, RestoredData data, EtcdTool tool) {
         this.group = group;
         this.ports = group.ports();
         this.request = group.request();
         this.data = data;
         this.tool = tool;
-        this.again = request.exactly();
     }
 
-    void begin(ClusterId restored, RestorePlan.Begin plan, Observation seen) throws CommandFailed {
+    void begin(ClusterId restored, RestorePlan.Begin plan, Observation seen) throws CommandFailed, IOException {
         limit = plan.choice().limit(plan.data());
-        if (!plan.choice().criteria().isDeliberate()) {
-            // If the cluster serves by then, --replace would go back to its last snapshot.
-            again = again.withoutReplace();
-        }
         claim(restored, seen);
     }
 
@@ -69,7 +61,7 @@ final class Fencing {
         awaitOthers(restored, self);
     }
 
-    private void claim(ClusterId restored, Observation seen) throws CommandFailed {
+    private void claim(ClusterId restored, Observation seen) throws CommandFailed, IOException {
         try {
             ports.aws()
                     .writeTag(Restoring.tag(restored, seen, request.replace()).withLimit(limit), seen);
@@ -78,7 +70,7 @@ final class Fencing {
                     e.exitCode(),
                     e.getMessage() + ". If AWS has applied the tag nevertheless, the group waits for this restore",
                     "To finish it",
-                    again);
+                    request.again(data.wentBack(request.data())));
         }
     }
 

@@ -110,6 +110,12 @@ public final class Restore implements Closeable {
             return new Advice(source, until, asOf, replace, acceptsLoss, Optional.empty());
         }
 
+        /** The same command for later, when the cluster may serve again. */
+        Advice again(boolean goesBack) {
+            return new Advice(
+                    source, until, asOf, criteria(until, goesBack).repeatsReplace(), acceptsLoss, Optional.empty());
+        }
+
         /** Whether a snapshot without a description may lead to the data, and one that cannot be read is no obstacle. */
         boolean trustsAnySnapshot() {
             return acceptsLoss && until.revision().isPresent();

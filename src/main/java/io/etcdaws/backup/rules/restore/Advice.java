@@ -60,10 +60,6 @@ public record Advice(
         return "run" + on.map(it -> " on " + it).orElse("") + ": " + this;
     }
 
-    public Advice withoutReplace() {
-        return new Advice(source, until, asOf, false, acceptsLoss, on);
-    }
-
     public Advice acceptingLoss() {
         return new Advice(source, until, asOf, replace, true, on);
     }

@@ -64,6 +64,11 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         public boolean isDeliberate() {
             return named || !until.isLatest() || goesBack;
         }
+
+        /** Whether advice repeats {@code --replace}. With a plain "latest", it goes back in time if the cluster serves by then. */
+        public boolean repeatsReplace() {
+            return replace && isDeliberate();
+        }
     }
 
     /**
