@@ -147,14 +147,17 @@ public final class Decider {
 
     /** Whether the cluster has added this node, and its etcd can start for the first time. */
     private boolean isAdded(Listed node) {
-        // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
-        // Members without a quorum may have missed a start. Without its log, this member could elect one that lacks
-        // writes.
         return !node.own.started()
                 && !observation.dataDirectory().isOf(node.own)
-                && (node.hasQuorum
-                        || !(Self.isElsewhere(node.own, observation)
-                                || Self.hasRunHere(node.own, node.view, observation)));
+                && (node.hasQuorum || !needsQuorumToJoin(node));
+    }
+
+    /**
+     * etcd refuses to join at another address than the list says, and only a quorum can correct the list. And members without a quorum may
+     * have missed that this member has run: without its log, it could elect one that lacks writes.
+     */
+    private boolean needsQuorumToJoin(Listed node) {
+        return Self.isElsewhere(node.own, observation) || Self.hasRunHere(node.own, node.view, observation);
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {

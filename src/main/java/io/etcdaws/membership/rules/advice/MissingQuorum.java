@@ -46,15 +46,14 @@ public record MissingQuorum(ClusterView view, Observation seen) {
             return condition(
                     "has lost its quorum for good: " + gone.size() + " of its " + voters
                             + " voters were on instances that are gone (" + names(gone) + ")",
-                    "restore a snapshot on " + whereToRestore(gone) + ": " + RESTORE
-                            + ". The others then join it. See \"Quorum lost\" in docs/runbooks.md");
+                    toRestoreWithout(gone));
         }
         String finding = "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters";
         Optional<Member> emptied = Self.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
                 Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
         String fix = voters - lost.size() < ClusterView.quorumOf(voters)
-                ? "restore a snapshot on " + whereToRestore(lost) + ": " + RESTORE
+                ? toRestoreWithout(lost)
                 : toBringBack(
                         missing.stream().filter(voter -> !lost.contains(voter)).toList());
         return emptied.isEmpty()
@@ -91,10 +90,12 @@ public record MissingQuorum(ClusterView view, Observation seen) {
     }
 
     /** A node that has data may have later changes than the newest snapshot. */
-    private String whereToRestore(List<Member> gone) {
+    private String toRestoreWithout(List<Member> lost) {
         List<Member> left =
-                view.voters().stream().filter(voter -> !gone.contains(voter)).toList();
-        return left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
+                view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
+        String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
+        return "restore a snapshot on " + where + ": " + RESTORE
+                + ". The others then join it. See \"Quorum lost\" in docs/runbooks.md";
     }
 
     private static String names(List<Member> members) {
