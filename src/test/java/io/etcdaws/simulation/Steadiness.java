@@ -10,6 +10,7 @@ public final class Steadiness {
     private final Simulation world;
     private List<Object> serving = List.of();
     private long changedAt;
+    private long resumedAt;
     private long storeFailedAt;
 
     Steadiness(Simulation world) {
@@ -34,8 +35,8 @@ public final class Steadiness {
     }
 
     /** A paused program may record once more and end between two looks. Its stand-in then has to take over again. */
-    public void programGoesOn() {
-        changedAt = world.time.now();
+    public void periodicModeGoesOn() {
+        resumedAt = world.time.now();
     }
 
     /** Whether periodic mode runs there, has seen its member, and can call it. */
@@ -59,5 +60,10 @@ public final class Steadiness {
     /** For how many milliseconds the same voters have served, each beside the same process of periodic mode. */
     public long ofCluster() {
         return world.time.now() - changedAt;
+    }
+
+    /** The same, but a paused periodic mode that goes on counts as a change. */
+    public long ofRecorders() {
+        return Math.min(ofCluster(), world.time.now() - resumedAt);
     }
 }

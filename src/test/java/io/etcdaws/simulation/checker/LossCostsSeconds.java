@@ -97,7 +97,7 @@ public final class LossCostsSeconds extends Invariant {
             kept.clear(); // An operator has replaced the cluster by hand, which the invariants of hand work judge.
         }
         if (world.plan.has(Plan.Option.RECORDING)
-                && Math.min(world.steadiness.ofCluster(), world.steadiness.ofStore()) >= RESUMED_AFTER
+                && Math.min(world.steadiness.ofRecorders(), world.steadiness.ofStore()) >= RESUMED_AFTER
                 && world.survivingDisks().allMatch(it -> it.wrongValues == 0)) {
             for (Kept one : kept) {
                 one.dueInBackup |= one.at <= world.time.now() - RECORDED_AFTER;
@@ -157,7 +157,9 @@ public final class LossCostsSeconds extends Invariant {
     private boolean excusesLateRecording(Kept write) {
         Long first = firstSnapshotAt.get(write.cluster().toString());
         // A member without etcd-aws can have the first turn. The recording then begins with a takeover.
-        long begunAfter = world.outsiders.isEmpty() ? RECORDED_AFTER : RESUMED_AFTER;
+        boolean unattended = world.outsiders.stream()
+                .anyMatch(host -> host.data != null && host.data.cluster.equals(write.cluster()));
+        long begunAfter = unattended ? RESUMED_AFTER : RECORDED_AFTER;
         return world.excuses(Excuse.FIRST_SNAPSHOT_TOO_RECENT, first != null && write.steadyAt - first < begunAfter);
     }
 

@@ -311,7 +311,9 @@ public final class Program {
         if (process.stopped()) {
             world.note(machine.id.value(), "the program goes on");
             pausedAt = world.time.now();
-            world.steadiness.programGoesOn();
+            if (isPeriodic()) {
+                world.steadiness.periodicModeGoesOn();
+            }
             world.time.resume(process);
         }
     }
