@@ -240,7 +240,7 @@ public final class Backup {
                                     .problem()
                                     .map(it -> ". Note that etcd-aws " + it.getMessage())
                                     .orElse("")
-                            + ". Nothing was changed. To choose another revision, see etcd-aws history");
+                            + ". Nothing was changed. To choose another revision, see etcd-aws history KEY");
         }
     }
 

@@ -90,7 +90,7 @@ public final class UndoCommand implements Change<UndoPlan> {
                     "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
         }
         if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof Selection)) {
-            throw new Misuse("name the moment with either --at or --revision; etcd-aws history shows both");
+            throw new Misuse("name the moment with either --at or --revision; etcd-aws history KEY shows both");
         }
         Optional<Instant> time = invocation.value(AT).map(TypedTime::instant);
         if (time.filter(Instant.now()::isBefore).isPresent()) {
@@ -126,7 +126,7 @@ public final class UndoCommand implements Change<UndoPlan> {
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
                         "--at requires recorded changes, because etcd knows no times, but " + ClusterBackup.NO_LOCATION
-                                + ". Find the revision with etcd-aws history, and use --revision"));
+                                + ". Find the revision with etcd-aws history KEY, and use --revision"));
     }
 
     @Override

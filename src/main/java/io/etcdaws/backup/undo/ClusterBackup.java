@@ -48,7 +48,7 @@ public record ClusterBackup(Backup all, ClusterId cluster) {
                     e.getMessage()
                             + (e.before() == 0
                                     ? ". Note that " + whyNothingEarlier()
-                                    : ". To choose another revision, see etcd-aws history"));
+                                    : ". To choose another revision, see etcd-aws history KEY"));
         }
     }
 
