@@ -361,7 +361,7 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
         return unread.isEmpty()
                 ? Optional.empty()
                 : Optional.of(ids(unread) + " may have newer data, but no etcd answers there. Bring back "
-                        + unread.get(0).id() + ": " + NodeFault.fixFor(unread.get(0), seen) + ". "
+                        + NodeFault.fixesFor(unread, seen) + ". "
                         + NodeFault.LAST_RESORT + ". Then run this command again");
     }
 

@@ -121,7 +121,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                 .toList();
         String first = down.isEmpty()
                 ? "etcd already runs on the other nodes"
-                : "bring back " + down.get(0).id() + ": " + NodeFault.fixFor(down.get(0), seen);
+                : "bring back " + NodeFault.fixesFor(down, seen);
         return first + ". If the others cannot have a quorum without this node, ";
     }
 }

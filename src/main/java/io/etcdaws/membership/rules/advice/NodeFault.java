@@ -9,6 +9,9 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,9 +42,24 @@ public enum NodeFault {
     }
 
     public static String fixFor(Instance instance, Observation seen) {
+        return of(instance, seen).fixFor(Stream.of(instance.id()));
+    }
+
+    /** The words after "bring back". They have the step for each instance, because only one of the steps may help. */
+    public static String fixesFor(List<Instance> instances, Observation seen) {
+        Map<NodeFault, List<InstanceId>> faults = instances.stream()
+                .collect(Collectors.groupingBy(
+                        it -> of(it, seen), TreeMap::new, Collectors.mapping(Instance::id, Collectors.toList())));
+        return faults.entrySet().stream()
+                .map(it -> it.getValue().stream().map(InstanceId::toString).collect(Collectors.joining(", ")) + ": "
+                        + it.getKey().fixFor(it.getValue().stream()))
+                .collect(Collectors.joining(". Bring back "));
+    }
+
+    private static NodeFault of(Instance instance, Observation seen) {
         PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
         NodeFault fault = of(instance.state(), etcd, seen);
-        return (seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault).fixFor(Stream.of(instance.id()));
+        return seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault;
     }
 
     /** A node knows its own data, and no firewall is between it and its own etcd. */

@@ -337,6 +337,15 @@ class DataChoiceTest {
     }
 
     @Test
+    void theRefusalHasTheStepForEachNodeThatDoesNotAnswer() {
+        Candidate snapshot = snapshot(10);
+        nodes.put(2, STOPPED);
+        nodes.put(3, new PeerState.Silent("timed out", false, true));
+
+        assertRefusesUntilTheLossIsAccepted(snapshot, "-u etcd-aws. Bring back i-0000000c: etcd hangs there");
+    }
+
+    @Test
     void aMemberWithADnsNameAndACustomNameMayBeOnAnyStoppedNode() {
         nodes.put(2, STOPPED);
 
