@@ -117,6 +117,7 @@ final class SimulationTest {
                 Arguments.of(Plan.of(229034050, 1, 7), "LAST_SNAPSHOT_DELETED"),
                 Arguments.of(Plan.of(616045446, 1, 7), "WRITE_DURING_RESTORE"),
                 Arguments.of(Plan.of(616009114, 1, 7).retimed(1), "WRONG_AWS_ANSWER"),
+                Arguments.of(Plan.of(622000344, 1, 7), "RECENT_CHANGE"),
                 Arguments.of(Plan.of(618000340, 1, 7), "FIRST_SNAPSHOT_TOO_RECENT"));
     }
 

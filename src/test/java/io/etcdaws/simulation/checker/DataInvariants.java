@@ -238,13 +238,15 @@ public record DataInvariants(Simulation world) {
             check(
                     machine,
                     "the data on " + machine + " is set aside",
-                    () -> mayHaveSeenRestore(machine) && world.excusedBy.wrongAwsAnswer());
+                    () -> world.excuses(Excuse.RECENT_CHANGE, wasReplacedWithin(MAX_AGE, machine))
+                            || (wasReplacedWithin(AwsModel.REMEMBERED + MAX_AGE, machine)
+                                    && world.excusedBy.wrongAwsAnswer()));
         }
 
-        /** Whether an outdated answer of AWS can still show a restore that replaces this machine's data. */
-        private boolean mayHaveSeenRestore(SimulatedInstance machine) {
+        /** Whether the tag has shown a restore that replaces this machine's data, in the last milliseconds. */
+        private boolean wasReplacedWithin(long millis, SimulatedInstance machine) {
             ClusterId cluster = Objects.requireNonNull(machine.data).cluster;
-            return world.aws.wasTaggedWithin(AwsModel.REMEMBERED + MAX_AGE, tag -> isRestoreOfOther(tag, cluster));
+            return world.aws.wasTaggedWithin(millis, tag -> isRestoreOfOther(tag, cluster));
         }
 
         private void check(SimulatedInstance machine, String what, BooleanSupplier excused) {
