@@ -3,15 +3,24 @@ package io.etcdaws.it;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.ClusterId;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -54,15 +63,56 @@ public abstract class RecordingTest extends WholeProgramTest {
         Awaitility.await(text).failFast(() -> !program.process().isAlive()).until(() -> hasSaid(program, text));
     }
 
+    public Snapshots store(LabGroup group) {
+        return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+    }
+
     public ChangeFiles files(LabGroup group, String cluster) {
-        return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name())
-                .changesOf(ClusterId.parseHex(cluster));
+        return store(group).changesOf(ClusterId.parseHex(cluster));
     }
 
     public static ChangeFile awaitSaved(ChangeFiles files, long revision) {
         return Awaitility.await("revision " + revision + " in the store")
                 .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
                 .orElseThrow();
+    }
+
+    /** Whether the changes after the cluster's newest snapshot have a hash. */
+    public boolean hasHash(Snapshots store, ClusterId cluster) throws IOException {
+        long base = store.catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(cluster))
+                .mapToLong(Snapshot::revision)
+                .max()
+                .orElseThrow();
+        Path copies = Files.createTempDirectory(directory, "changes");
+        return FetchedChanges.from(store.changesOf(cluster), base, Moment.LATEST, Long.MAX_VALUE, copies)
+                .hash()
+                .isPresent();
+    }
+
+    /**
+     * Repeats a write until the store has a hash, and returns the last revision. A late hash is only saved with a later change.
+     */
+    public long writeUntilHashed(Snapshots store, ChangeFiles files, LongSupplier write) {
+        return Awaitility.await("a recorded hash")
+                .until(
+                        () -> awaitSaved(files, write.getAsLong()).last(),
+                        any -> assertDoesNotThrow(() -> hasHash(store, files.cluster())));
+    }
+
+    /**
+     * Whether the store proves which revision the cluster had at this time. Once the next change is saved, no more evidence
+     * arrives. So if the recorder was too slow, a test must try again with a later time.
+     */
+    public static boolean isProven(Snapshots store, Instant time) {
+        List<Snapshot> snapshots = assertDoesNotThrow(() -> store.catalog().readable());
+        try {
+            new RevisionFinder(store, snapshots, Instant.now(), Optional.empty(), true)
+                    .prove(time, Duration.ZERO, progress -> {});
+            return true;
+        } catch (RevisionFinder.Unproven e) {
+            return false;
+        }
     }
 
     public static void assertSays(String output, String... parts) {
@@ -80,6 +130,7 @@ public abstract class RecordingTest extends WholeProgramTest {
         LabNode node = backedUp(group.node(0));
         Processes.Running program = periodicMode(node);
         awaitSaid(program, RECORDING);
+        RestoringTest.awaitTag(group);
         return new Recorded(group, files(group, LabGroup.clusterId(node)), new KeyClient(node), program);
     }
 

@@ -2,6 +2,9 @@ package io.etcdaws.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.model.ClusterTag;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,6 +15,16 @@ import org.awaitility.Awaitility;
 public abstract class RestoringTest extends WholeProgramTest {
     /** With the key {@code k} set to {@code old} in a stored snapshot, and to {@code new} after it. */
     public LiveGroup withASnapshot(LabGroup group, Consumer<LabNode> setUp) {
+        LiveGroup live = formedWithStore(group, setUp);
+        // The recording begins at the newest snapshot. It must be the first one, so that changes lead to the second.
+        Awaitility.await("the recording")
+                .until(() -> live.running().stream()
+                        .flatMap(ProgramLogs::messages)
+                        .anyMatch(it -> it.contains(RecordingTest.RECORDING)));
+        return saveOldAndWriteNew(live);
+    }
+
+    private LiveGroup formedWithStore(LabGroup group, Consumer<LabNode> setUp) {
         String location = "file://" + directory.resolve("store");
         LiveGroup live = live(
                         group,
@@ -19,18 +32,35 @@ public abstract class RestoringTest extends WholeProgramTest {
                                 .with("ETCD_AWS_SNAPSHOT_INTERVAL", "12h")))
                 .formed();
         live.withoutInvariants();
-        LabNode node = live.running().get(0);
+        awaitTag(group);
         Awaitility.await("the first snapshot")
-                .until(() -> !node.run("snapshot", "list").succeeded().isEmpty());
+                .until(() -> !store(group).catalog().readable().isEmpty());
+        return live;
+    }
+
+    private static LiveGroup saveOldAndWriteNew(LiveGroup live) {
+        LabNode node = live.running().get(0);
         node.etcdctl("put", "k", "old").succeeded();
         node.run("snapshot", "save").succeeded();
         node.etcdctl("put", "k", "new").succeeded();
         return live;
     }
 
-    /** The same, but only the members have {@code new}. Otherwise it depends on the moment whether the store has it, too. */
+    /** Like {@link #withASnapshot}, but only the members have {@code new}. Otherwise it depends on the moment whether the store has it, too. */
     public LiveGroup withoutRecording(LabGroup group) {
-        return withASnapshot(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off"));
+        return saveOldAndWriteNew(formedWithStore(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off")));
+    }
+
+    public Snapshots store(LabGroup group) {
+        return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+    }
+
+    /** Waits until the group's tag names a cluster that has served. Until then, a new node may form an empty one. */
+    public static void awaitTag(LabGroup group) {
+        Awaitility.await("the tag").until(() -> {
+            String tag = group.cloud().tags().get("etcd-aws:cluster-id");
+            return tag != null && !ClusterTag.parse(tag).forming();
+        });
     }
 
     /** The arguments of the command with which a refusal ends, and some more. */

@@ -16,6 +16,7 @@ import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
+import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.S3Server;
 import io.etcdaws.it.Tools;
@@ -61,6 +62,7 @@ class BackupAnywhereIT extends WholeProgramTest {
         program = node.start();
         Awaitility.await("the recording")
                 .until(() -> Files.readString(program.stderr()).contains("recording the changes after"));
+        RestoringTest.awaitTag(group);
     }
 
     private LabNode backedUp(LabNode node) {
@@ -108,29 +110,44 @@ class BackupAnywhereIT extends WholeProgramTest {
         Stream.of(parts).forEach(it -> assertTrue(output.contains(it), () -> "no '" + it + "' in\n" + output));
     }
 
-    /** A time that is well apart from all that happens before and after this call. */
-    private static Instant quietMoment() {
+    /** Keeps all that happens before this call some seconds apart from all that happens after it. */
+    private static void quietMoment() {
         Instant moment = Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS);
         Awaitility.await().until(() -> Instant.now().isAfter(moment.plusSeconds(3)));
-        return moment;
+    }
+
+    /** The revision and the keys at a moment, and the revision that follows it. */
+    private record Mistake(long good, Map<String, String> before, Instant moment, long revision) {}
+
+    private Mistake recordAMistake() {
+        long good = writeAndRecord("/config/color", "blue").last();
+        Map<String, String> before = KeyClient.keysIn(etcd.all());
+        Instant moment = Instant.now();
+        return new Mistake(
+                good, before, moment, writeAndRecord("/config/color", "red").last());
     }
 
     @Test
     void aLaptopListsVerifiesAndExportsAMomentThatPlainEtcdutlRestores() throws IOException {
         etcd.call("kv/put", KeyClient.put("/config/leased", "yes", etcd.grant(3000)));
-        long good = writeAndRecord("/config/color", "blue").last();
-        Map<String, String> before = KeyClient.keysIn(etcd.all());
-        Instant moment = quietMoment();
-        long mistake = writeAndRecord("/config/color", "red").last();
-        assertSays(etcd.node(), "snapshot export latest on-node.db", "on-node.db: revision " + mistake);
+        // S3 tells its time in whole seconds, so the snapshot may be dated a little later than it was saved.
+        Snapshots snapshots = Snapshots.of(store, group.name());
+        Instant saved = snapshots.catalog().readable().get(0).readBy();
+        Awaitility.await("the time of the snapshot").until(() -> Instant.now().isAfter(saved));
+        Mistake mistake = Awaitility.await("a proven time before the mistake")
+                .until(this::recordAMistake, it -> RecordingTest.isProven(snapshots, it.moment()));
+        assertSays(etcd.node(), "snapshot export latest on-node.db", "on-node.db: revision " + mistake.revision());
         endProgram();
         etcd.node().terminate();
 
         LabNode laptop = laptop();
         assertSays(laptop, "snapshot list --from " + S3Server.location(part), "revision 1,", "restorable from");
-        assertSays(laptop, "snapshot verify --from " + url(), "etcd serves it", "up to revision " + mistake);
+        assertSays(laptop, "snapshot verify --from " + url(), "etcd serves it", "up to revision " + mistake.revision());
         assertSays(laptop, "history --prefix /config/ --values --from " + url(), "blue", "red");
-        assertSays(laptop, "snapshot export " + url() + " etcd.db --at " + moment, "etcd.db: revision " + good);
+        assertSays(
+                laptop,
+                "snapshot export " + url() + " etcd.db --at " + mistake.moment(),
+                "etcd.db: revision " + mistake.good());
 
         Path file = laptop.directory().resolve("etcd.db");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -140,7 +157,7 @@ class BackupAnywhereIT extends WholeProgramTest {
         laptop.startEtcd();
         try {
             LabGroup.awaitHealthy(List.of(laptop));
-            assertEquals(before, KeyClient.keysIn(new KeyClient(laptop).all()));
+            assertEquals(mistake.before(), KeyClient.keysIn(new KeyClient(laptop).all()));
         } finally {
             laptop.close();
         }

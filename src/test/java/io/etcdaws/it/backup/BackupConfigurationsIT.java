@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -55,6 +56,7 @@ class BackupConfigurationsIT extends RecordingTest {
         etcdctl(lost, "put /recorded yes --lease " + lease + login);
         Snapshots store = Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
         awaitSaved(store.changesOf(store.list().get(0).cluster()), 3);
+        awaitTag(group);
         kill(program);
         assertSays(lost.run("history", "/recorded").succeeded(), "revision 3");
         LabNode next = configure(loseAll(group), ways);

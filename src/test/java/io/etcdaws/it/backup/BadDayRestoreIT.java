@@ -242,7 +242,7 @@ class BadDayRestoreIT extends RestoringTest {
         LiveGroup live = live(groupOf(3)).formed();
         live.withoutInvariants();
         LabNode survivor = live.running().get(0);
-        Awaitility.await("the tag").until(() -> !live.group().cloud().tags().isEmpty());
+        awaitTag(live.group());
         survivor.etcdctl("put", "k", "new").succeeded();
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
         live.enableHooks();

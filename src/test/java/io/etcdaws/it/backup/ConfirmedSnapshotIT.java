@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.EtcdGateway;
@@ -8,7 +9,9 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.WrongValue;
+import io.etcdaws.membership.peersfile.WitnessFile;
 import java.time.Duration;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** A value is wrong on the disk of the member that saves a snapshot. */
@@ -31,7 +34,12 @@ class ConfirmedSnapshotIT extends RecordingTest {
                 .with("ETCD_AWS_RECONCILE_INTERVAL", "1s")
                 .with("ETCD_AWS_COMPARE_INTERVAL_PER_GB", "30d"));
         awaitSaid(program, "saved snapshot");
-        assertSays(sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy");
+        Awaitility.await("a confirmed snapshot")
+                .untilAsserted(() -> assertSays(
+                        sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy"));
+        Awaitility.await("the first comparison")
+                .until(() -> new WitnessFile(sick.peersFile()).read().isPresent());
+        awaitTag(group);
 
         WrongValue.plant(sick);
         awaitSaid(program, ", suspect: ");

@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -33,10 +34,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,10 +50,15 @@ class ContinuousBackupIT extends RecordingTest {
     @ParameterizedTest
     @EnumSource(Etcd.class)
     void switchingAuthenticationOffAndOnCausesASnapshotEachTime(Etcd version) throws IOException {
-        LabNode node = backedUp(groupOf(1, version, "--bcrypt-cost=4").serving().node(0));
+        LabGroup group = groupOf(1, version, "--bcrypt-cost=4").serving();
+        LabNode node = backedUp(group.node(0));
+        ChangeFiles files = files(group, LabGroup.clusterId(node));
         requireLogin(node);
         Processes.Running program = periodicMode(node.with("ETCD_AWS_SNAPSHOT_INTERVAL", "5m"));
         awaitSaid(program, RECORDING);
+        // The recorder first looks at the users between that line and its first file.
+        etcdctl(node, "put key value --user root:secret");
+        awaitSaved(files, 2);
         etcdctl(node, "user add later:secret --user root:secret");
         awaitSnapshotsOfUsers(program, 1);
 
@@ -86,8 +94,16 @@ class ContinuousBackupIT extends RecordingTest {
         requireLogin(lost);
         Processes.Running program = periodicMode(lost);
         awaitSaid(program, RECORDING);
+        awaitTag(group);
         etcdctl(lost, "user add later:secret --user root:secret");
-        awaitSaid(program, "because etcd's users or roles have changed");
+        // The recorder notices only changes after its first look at the users, which nothing shows.
+        AtomicInteger roles = new AtomicInteger();
+        Awaitility.await("a snapshot for the users")
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> {
+                    etcdctl(lost, "role add role-" + roles.incrementAndGet() + " --user root:secret");
+                    return hasSaid(program, "because etcd's users or roles have changed");
+                });
 
         String lease = etcdctl(lost, "lease grant 3000 --user root:secret").split(" ", -1)[1];
         etcdctl(lost, "put /kept/leased yes --user root:secret --lease " + lease);
@@ -97,7 +113,9 @@ class ContinuousBackupIT extends RecordingTest {
         Repeater writes = Repeater.start(
                 Duration.ofMillis(200), () -> lost.etcdctl("put", "busy", "yes", "--user", "root:secret"));
         try (SnapshotStore store = S3Server.store("continuous", S3Server.URL)) {
-            awaitSaved(Snapshots.of(store, group.name()).changesOf(cluster), 10);
+            Snapshots snapshots = Snapshots.of(store, group.name());
+            awaitSaved(snapshots.changesOf(cluster), 10);
+            Awaitility.await("a recorded hash").until(() -> hasHash(snapshots, cluster));
         }
         kill(program);
         LabNode next = loseAll(group);
@@ -127,10 +145,11 @@ class ContinuousBackupIT extends RecordingTest {
         group.serving();
         KeyClient etcd = new KeyClient(node);
         Repeater writes = Repeater.start(Duration.ofMillis(100), () -> etcd.write("busy", "yes"));
-        Processes.Running program = periodicMode(node);
+        Processes.Running program;
         try (SnapshotStore store = S3Server.store("stopped", S3Server.URL)) {
             // The next file is due in an hour.
-            awaitSaved(Snapshots.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))), 2);
+            program = startUntilSaved(
+                    node, Snapshots.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))));
         }
         writes.stop();
         long good = etcd.write("key", "good");
@@ -156,6 +175,23 @@ class ContinuousBackupIT extends RecordingTest {
         assertSays(restore(next, url + " --revision " + good).succeeded(), "up to revision " + good);
     }
 
+    /** A recorder whose watch has sent nothing by its first save waits a whole interval, so it is started again. */
+    private Processes.Running startUntilSaved(LabNode node, ChangeFiles files) {
+        return Awaitility.await("a recorder that has saved")
+                .ignoreException(ConditionTimeoutException.class)
+                .until(
+                        () -> {
+                            endPrograms();
+                            Processes.Running program = periodicMode(node);
+                            awaitSaid(program, RECORDING);
+                            Awaitility.await("its first file")
+                                    .atMost(Duration.ofSeconds(20))
+                                    .until(files::exist);
+                            return program;
+                        },
+                        any -> true);
+    }
+
     private static JsonObject json(LabNode node, String arguments) {
         return JsonParser.parseString(
                         node.run((arguments + " --output json").split(" ", -1)).succeeded())
@@ -166,8 +202,18 @@ class ContinuousBackupIT extends RecordingTest {
     @Capability
     void restoresTheMomentBeforeAMistake() {
         Recorded cluster = recorded();
-        ChangeFile good = awaitSaved(cluster.files(), cluster.etcd().write("key", "good"));
-        awaitSaved(cluster.files(), cluster.etcd().write("key", "mistake"));
+        Snapshots store = store(cluster.group());
+        writeUntilHashed(store, cluster.files(), () -> cluster.etcd().write("key", "old"));
+        ChangeFile good = Awaitility.await("a proven time before the mistake")
+                .until(
+                        () -> {
+                            ChangeFile before =
+                                    awaitSaved(cluster.files(), cluster.etcd().write("key", "good"));
+                            awaitSaved(cluster.files(), cluster.etcd().write("key", "mistake"));
+                            return before;
+                        },
+                        it -> isProven(store, it.at()));
+        long mistake = good.last() + 1;
         kill(cluster.program());
         LabNode next = backedUp(loseAll(cluster.group()));
         next.machine().boot();
@@ -182,7 +228,11 @@ class ContinuousBackupIT extends RecordingTest {
                         good.at().toString())
                 .succeeded();
 
-        assertSays(plan, "up to revision 2 of " + good.at(), "hash proves", "will be lost: revisions 3 to 3");
+        assertSays(
+                plan,
+                "up to revision " + good.last() + " of " + good.at(),
+                "hash proves",
+                "will be lost: revisions " + mistake + " to " + mistake);
         assertEquals("key\ngood\n", etcdctl(next, "get key"));
     }
 
@@ -219,13 +269,17 @@ class ContinuousBackupIT extends RecordingTest {
         KeyClient etcd = new KeyClient(lost);
         Processes.Running program = periodicMode(lost);
         awaitSaid(program, RECORDING);
-        awaitSaved(files, etcd.write("key", "2"));
+        awaitTag(group);
+        long saved = writeUntilHashed(store(group), files, () -> etcd.write("key", "saved"));
         String second = lost.run("snapshot", "save").succeeded().replaceAll("^saved | .*\n$", "");
-        awaitSaved(files, etcd.write("key", "3"));
-        ChangeFile fourth = awaitSaved(files, etcd.write("key", "4"));
-        awaitSaved(files, etcd.write("key", "5"));
-        assertSays(lost.run("snapshot", "verify").succeeded(), "Replayed 1 recorded revisions", "hash proves");
-        assertSays(restore(lost, "latest --replace").succeeded(), "Data to restore: " + second + " (revision 2");
+        long first = awaitSaved(files, etcd.write("key", "first")).last();
+        ChangeFile middle = awaitSaved(files, etcd.write("key", "middle"));
+        long last = awaitSaved(files, etcd.write("key", "last")).last();
+        assertSays(
+                lost.run("snapshot", "verify").succeeded(),
+                "Replayed " + (saved - 1) + " recorded revisions",
+                "hash proves");
+        assertSays(restore(lost, "latest --replace").succeeded(), "Data to restore: " + second + " (revision " + saved);
         lost.without("ETCD_AWS_CHANGES_INTERVAL")
                 .withRelease("fb450a68")
                 .run("snapshot", "prune")
@@ -234,21 +288,29 @@ class ContinuousBackupIT extends RecordingTest {
         kill(program);
         LabNode next = backedUp(loseAll(group));
 
-        assertSays(restore(next, second).succeeded(), "(revision 2", "To keep them");
-        assertSays(restore(next, "latest --revision 4").succeeded(), "Replayed 2 recorded revisions, up to revision 4");
-        assertEnds(7, "use --revision 5", restore(next, "latest --revision 6"));
+        assertSays(restore(next, second).succeeded(), "(revision " + saved, "To keep them");
+        assertSays(
+                restore(next, "latest --revision " + middle.last()).succeeded(),
+                "Replayed 2 recorded revisions, up to revision " + middle.last());
+        assertEnds(7, "use --revision " + last, restore(next, "latest --revision " + (last + 1)));
 
         Files.writeString(directory.resolve("store/" + group.name() + "/" + second + ".db.gz"), "damaged");
         assertSays(
                 restore(next, "latest").succeeded(),
                 "Beginning with an earlier snapshot",
-                "Replayed 4 recorded revisions");
+                "Replayed " + (last - 1) + " recorded revisions");
 
-        Path file = directory.resolve("store/@changes/" + group.name() + "/" + cluster + "/" + fourth);
+        Path file = directory.resolve("store/@changes/" + group.name() + "/" + cluster + "/" + middle);
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 30));
-        assertEnds(7, "end at revision 3, because " + files + fourth + " is damaged", restore(next, "latest --yes"));
+        assertEnds(
+                7,
+                "end at revision " + first + ", because " + files + middle + " is damaged",
+                restore(next, "latest --yes"));
         Files.delete(file);
-        assertSays(restore(next, "latest").succeeded(), "up to revision 3", "revisions 4 to 4 is missing");
+        assertSays(
+                restore(next, "latest").succeeded(),
+                "up to revision " + first,
+                "revisions " + middle.last() + " to " + middle.last() + " is missing");
     }
 
     @Test

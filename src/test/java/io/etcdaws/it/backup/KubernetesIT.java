@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonArray;
@@ -31,6 +32,7 @@ class KubernetesIT extends RecordingTest {
                                 .findFirst(),
                         OptionalInt::isPresent)
                 .orElseThrow();
+        awaitTag(group);
         LabNode survivor = group.node((recorder + 1) % 3);
         Kubernetes api = new Kubernetes(this, group, survivor);
         create(api, "api/v1/namespaces", "shop");
@@ -42,6 +44,7 @@ class KubernetesIT extends RecordingTest {
         api.call("DELETE", MAPS + "/before-3", "");
         JsonArray objects = api.get(MAPS).getAsJsonArray("items");
         assertEquals(19, objects.size());
+        writeUntilHashed(store(group), files, () -> new KeyClient(survivor).write("/other", "value"));
         JsonObject all = new KeyClient(survivor).all();
         awaitSaved(files, KeyClient.revisionIn(all));
         programs.subList(0, 3).forEach(RecordingTest::kill);

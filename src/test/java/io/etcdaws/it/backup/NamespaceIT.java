@@ -296,7 +296,14 @@ class NamespaceIT extends RecordingTest {
         String held = space.path("Widget") + "/web";
         api.call("PATCH", held, "{'metadata':{'finalizers':['example.com/hold']}}");
         Set<String> objects = space.identities();
-        Instant good = Instant.now();
+        Instant good = Awaitility.await("a proven time")
+                .until(
+                        () -> {
+                            Instant time = Instant.now();
+                            awaitSaved(cluster.files(), cluster.etcd().write("/other", "value"));
+                            return time;
+                        },
+                        time -> isProven(store(cluster.group()), time));
         String undo = "undo --namespace endpoints --yes";
         assertEnds(7, "found no deletion of namespace endpoints", run(node, undo));
 

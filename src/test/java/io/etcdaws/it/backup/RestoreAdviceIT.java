@@ -3,13 +3,17 @@ package io.etcdaws.it.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.it.Certificates;
+import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
+import io.etcdaws.model.etcd.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
@@ -101,8 +105,11 @@ class RestoreAdviceIT extends RestoringTest {
         // The restore waits for this instance, which is switched off.
         LabNode silent = live.group().launch();
         String[] command = {"snapshot", "restore", "latest", "--at", "2 seconds ago", "--replace", "--yes"};
-        Instant written = Instant.now();
-        Awaitility.await().until(() -> Instant.now().isAfter(written.plusSeconds(6)));
+        ChangeFiles files = store(live.group()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
+        Instant recorded = RecordingTest.awaitSaved(files, KeyClient.revisionIn(new KeyClient(node).all()))
+                .at();
+        Awaitility.await("the last write to be older than that")
+                .until(() -> Instant.now().isAfter(recorded.plusSeconds(4)));
         Processes.Running first = node.start(command);
         Awaitility.await("its time")
                 .until(() -> Files.readString(first.stdout()).contains("'2 seconds ago' is"));

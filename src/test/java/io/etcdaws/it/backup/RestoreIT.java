@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,7 +61,7 @@ class RestoreIT extends WholeProgramTest {
         LiveGroup live = live(groupOf(3, Etcd.V3_5)).formed();
         LabNode first = live.running().get(0);
         List<LabNode> others = live.running().subList(1, 3);
-        Awaitility.await("the tag").until(() -> !live.group().cloud().tags().isEmpty());
+        awaitTag(live.group());
         first.etcdctl("put", "kept", "yes").succeeded();
         String snapshot = directory.resolve("snapshot.db").toString();
         first.run("snapshot", "save", snapshot).succeeded();

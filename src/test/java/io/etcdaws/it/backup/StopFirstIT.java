@@ -81,9 +81,8 @@ class StopFirstIT extends RestoringTest {
                 .formed();
         List<LabNode> old = live.running();
         live.enableHooks();
-        Awaitility.await("writes")
-                .until(() -> live.writer().acknowledged() > 20
-                        && !group.cloud().tags().isEmpty());
+        Awaitility.await("writes").until(() -> live.writer().acknowledged() > 20);
+        awaitTag(group);
 
         group.cloud().setDesired(0);
         old.forEach(live::retire);

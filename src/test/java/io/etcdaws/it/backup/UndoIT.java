@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.Capability;
@@ -16,6 +17,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
+import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.model.etcd.ClusterId;
@@ -70,6 +72,27 @@ class UndoIT extends WholeProgramTest {
         Stream.of(parts).forEach(part -> assertTrue(printed.contains(part), () -> part + " is not in " + printed));
     }
 
+    /** The keys before a deletion, and the history after it. */
+    private record Mistake(String good, String listed) {
+        Instant at() {
+            return Instant.parse(listed.replaceFirst("(?s).*\n(\\S+) +revision \\d+ +deleted 202.*", "$1"));
+        }
+    }
+
+    private static Mistake recordAMistake(LabNode node, ChangeFiles files) {
+        put(node, "/app/color", "blue");
+        IntStream.range(0, 200).forEach(key -> put(node, "/app/" + key, "secret " + key));
+        put(node, "/app/\u001b[2J\n", "odd");
+        String good = etcdctl(node, "get --prefix /app/");
+        put(node, "/application", "before");
+        // Changes that reach the recorder together get the same time.
+        RecordingTest.awaitSaved(files, revision(node));
+        etcdctl(node, "del --prefix /app/");
+        put(node, "/application", "after");
+        RecordingTest.awaitSaved(files, revision(node));
+        return new Mistake(good, historyWithTimes(node));
+    }
+
     @Test
     @Capability
     void findsAMistakeAndUndoesItFromTheBackup() throws IOException {
@@ -78,7 +101,8 @@ class UndoIT extends WholeProgramTest {
                 .node(0)
                 .with(
                         "ETCD_AWS_SNAPSHOT_LOCATION",
-                        directory.resolve("store").toUri().toString());
+                        directory.resolve("store").toUri().toString())
+                .with("ETCD_AWS_CHANGES_INTERVAL", "1s");
         put(node, "/app/color", "red");
         put(node, "/app/old", "gone before");
         etcdctl(node, "del /app/old");
@@ -87,16 +111,13 @@ class UndoIT extends WholeProgramTest {
                 .ignoreExceptions()
                 .until(() -> Files.readString(node.directory().resolve("etcd-aws.log"))
                         .contains("recording the changes"));
-        put(node, "/app/color", "blue");
-        IntStream.range(0, 200).forEach(key -> put(node, "/app/" + key, "secret " + key));
-        put(node, "/app/\u001b[2J\n", "odd");
-        String good = etcdctl(node, "get --prefix /app/");
-        put(node, "/application", "before");
-        // Changes that reach the recorder together get the same time.
-        historyWithTimes(node);
-        etcdctl(node, "del --prefix /app/");
-        put(node, "/application", "after");
-        String listed = historyWithTimes(node);
+        Snapshots store = Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+        ChangeFiles files = store.changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
+        Mistake mistake = Awaitility.await("a proven time before the mistake")
+                .until(
+                        () -> recordAMistake(node, files),
+                        it -> RecordingTest.isProven(store, it.at().minusMillis(1)));
+        String listed = mistake.listed();
         etcdctl(node, "compact --physical " + revision(node));
 
         assertSays(
@@ -105,12 +126,12 @@ class UndoIT extends WholeProgramTest {
                 "created '/app/\\x1b[2J\\x0a' (3 bytes)\n",
                 "deleted 202 keys with the prefix /app/\n");
         assertFalse(listed.contains("secret"), listed);
-        Instant mistake = Instant.parse(listed.replaceFirst("(?s).*\n(\\S+) +revision \\d+ +deleted 202.*", "$1"));
-        String undone = run(node, "undo --prefix /app/ --yes --at " + mistake.minusMillis(1))
+        String undone = run(
+                        node, "undo --prefix /app/ --yes --at " + mistake.at().minusMillis(1))
                 .succeeded();
 
         assertSays(undone, "and the recorded changes", "Bring back 202 keys", "Put back 202 keys.");
-        assertEquals(good, etcdctl(node, "get --prefix /app/"));
+        assertEquals(mistake.good(), etcdctl(node, "get --prefix /app/"));
         assertEquals("after\n", etcdctl(node, "get --print-value-only /application"));
         assertSays(run(node, "history /applic --since now").succeeded(), "use --prefix /applic");
         assertFalse(run(node, "history /none").succeeded().contains("--prefix"));
@@ -124,9 +145,7 @@ class UndoIT extends WholeProgramTest {
         run(node, lastCommandIn(undone) + " --yes").succeeded();
         assertEquals("", etcdctl(node, "get --prefix /app/"));
 
-        Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name())
-                .changesOf(ClusterId.parseHex(LabGroup.clusterId(node)))
-                .markSuspect(new ChangeFile(5, 6, mistake, 0, false));
+        files.markSuspect(new ChangeFile(5, 6, mistake.at(), 0, false));
         assertEnds(7, "revisions 5 to 6 are suspect", run(node, "undo --prefix /app/ --revision 7 --yes"));
     }
 

@@ -59,15 +59,21 @@ class BadDiskIT extends WholeProgramTest {
 
         assertEnds(7, "the disk of " + full.id() + " has ", full.run("defrag"));
         Awaitility.await("the condition").until(() -> hasLogged(full, "has no room for a second copy"));
+        Awaitility.await("the report").until(() -> !reports(full).isEmpty());
         assertEnds(7, "the node of " + full.id() + " reports", group.node(1).run("defrag"));
         assertTrue(Files.getFileStore(disk).getUsableSpace() > 5 * MEGABYTE);
 
         Path leftover = Files.writeString(snap.resolve("db.tmp.123"), "of an earlier attempt");
         Files.delete(filler);
+        Awaitility.await("the end of the report").until(() -> reports(full).isEmpty());
         group.node(1).run("defrag").succeeded();
         assertFalse(Files.exists(leftover));
-        assertEquals("", full.etcdctl("get", "--prefix", "etcd-aws/disk").succeeded());
+        assertEquals("", reports(full));
         live.verify();
+    }
+
+    private static String reports(LabNode node) {
+        return node.etcdctl("get", "--prefix", "etcd-aws/disk").succeeded();
     }
 
     /** Each flush then takes 150 ms. */

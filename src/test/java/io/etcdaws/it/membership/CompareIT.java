@@ -256,9 +256,15 @@ class CompareIT extends WholeProgramTest {
             List<String> lines = listed(sound);
             return !lines.get(0).contains("suspect") && lines.stream().anyMatch(line -> line.contains(", suspect: "));
         });
-        for (String line : listed(sound)) {
-            assertTrue(line.contains("suspect") || !dataOf(live, line).contains(WrongValue.WRONG), line);
-        }
+        // A snapshot that its confirmation has refuted is suspect before the earlier ones are marked.
+        Awaitility.await("a mark on each wrong snapshot")
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> {
+                    for (String line : listed(sound)) {
+                        assertTrue(
+                                line.contains("suspect") || !dataOf(live, line).contains(WrongValue.WRONG), line);
+                    }
+                });
         assertFalse(hasLogged(sound, "\"kind\":\"distrust\""));
         live.verify();
         sound.withRelease("fb450a68").run("snapshot", "list").succeeded();
@@ -314,7 +320,9 @@ class CompareIT extends WholeProgramTest {
         leader.changeMembers("member", "remove", member.toString());
         WrongValue.writeRight(leader);
         LabGroup.awaitMembers(live.running());
-        assertTrue(live.running().stream().anyMatch(node -> hasLogged(node, "\"rule\":\"end-corrupt-alarm\"")));
+        Awaitility.await("the audit line")
+                .until(() ->
+                        live.running().stream().anyMatch(node -> hasLogged(node, "\"rule\":\"end-corrupt-alarm\"")));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.etcdaws.it.membership;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -139,7 +140,7 @@ class LifecycleIT extends WholeProgramTest {
 
         live(group).formed();
 
-        Awaitility.await("the tag").until(() -> !group.cloud().tags().isEmpty());
+        awaitTag(group);
         assertFalse(inUse.get());
         assertFalse(hasLogged(group.node(0), "cannot tag the group"));
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.it.membership;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -252,6 +253,7 @@ class RebuildIT extends WholeProgramTest {
                                 "ETCD_AWS_ETCD_LOG_FILE",
                                 node.directory().resolve(NodeServices.ETCD_LOG).toString())))
                 .formed();
+        awaitTag(group);
         live.leader().etcdctl("put", WrongValue.KEY, WrongValue.RIGHT).succeeded();
         return live;
     }
@@ -311,7 +313,7 @@ class RebuildIT extends WholeProgramTest {
                     WrongValue.KEY + "\n" + WrongValue.RIGHT + "\n",
                     node.etcdctl("get", WrongValue.KEY).succeeded());
         }
-        List<JsonObject> audits = rebuilds(live);
-        assertTrue(!audits.isEmpty() && audits.get(0).get("why").getAsString().contains(why), audits::toString);
+        List<JsonObject> audits = Awaitility.await("the audit line").until(() -> rebuilds(live), it -> !it.isEmpty());
+        assertTrue(audits.get(0).get("why").getAsString().contains(why), audits::toString);
     }
 }

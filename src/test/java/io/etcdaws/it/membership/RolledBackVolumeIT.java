@@ -1,5 +1,6 @@
 package io.etcdaws.it.membership;
 
+import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.it.EtcdGateway;
@@ -56,7 +57,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
         live.switchOn(intact);
         live.switchOn(behind);
         LabGroup.awaitHealthy(List.of(intact, behind));
-        Awaitility.await("the tag").until(() -> !live.group().cloud().tags().isEmpty());
+        awaitTag(live.group());
         behind.machine().powerOff();
         live.switchOn(emptied);
         writeAndLosePower(List.of(intact, emptied));
