@@ -27,6 +27,7 @@ import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import java.io.IOException;
@@ -90,6 +91,11 @@ final class FakePorts
 
     /** If present, etcd runs here with the old data, without a leader, and reports this revision. */
     OptionalLong oldRevision = OptionalLong.empty();
+
+    Optional<Quota> quota = Optional.empty();
+
+    /** If present, changes can be replayed, and lead to keys with this hash. */
+    OptionalLong hashAfterReplay = OptionalLong.empty();
 
     FakePorts(Path data) {
         this.data = data;
@@ -178,7 +184,7 @@ final class FakePorts
 
     @Override
     public Optional<Quota> quota() {
-        return Optional.empty();
+        return quota;
     }
 
     @Override
@@ -199,7 +205,11 @@ final class FakePorts
 
     @Override
     public Replay replay(EtcdTool tool) throws IOException {
-        throw new IOException("this fake has no etcd");
+        long hash = hashAfterReplay.orElseThrow(() -> new IOException("this fake has no etcd"));
+        return new Replay(
+                tool,
+                (directory, lastEntry, expected, recorded) ->
+                        new Replay.Applied(expected, Optional.of(new KeysHash(expected, -1, hash))));
     }
 
     @Override

@@ -31,20 +31,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node to restore on, with etcd's tool, AWS and the other nodes replaced. */
 abstract class RestoreFixture {
-    /** Stands for etcdutl: every snapshot is restored as the same cluster. */
+    /** Stands for etcdutl: every snapshot is restored as the same cluster. A replay gets the real database, and a compaction fails. */
     private static final String TOOL = """
             #!/bin/sh
             case "$2 $3" in
               status*)
                 if grep -q zeroed "$3"; then printf 'panic: page 9: invalid type\\n\\ttx_check.go:30 +0xf2\\n'; exit 2; fi
-                echo '{"hash":1,"revision":7,"totalKey":1,"totalSize":20480}' ;;
+                read -r revision <"${0%/*}/revision"
+                echo '{"hash":1,"revision":'"$revision"',"totalKey":1,"totalSize":20480}' ;;
               "restore --help") echo "--bump-revision" ;;
               restore*)
                 echo "$*" >>"${0%/*}/restored"
                 for argument; do case "$argument" in --data-dir=*) target=${argument#*=} ;; esac; done
                 mkdir -p "$target/member/wal" "$target/member/snap"
-                echo restored >"$target/member/snap/db"
-                cp "${0%/*}/log" "$target/member/wal/0000000000000000-0000000000000000.wal" ;;
+                log=$target/member/wal/0000000000000000-0000000000000000.wal
+                case "$target" in
+                    */shrinking) exit 1 ;;
+                    */replay) cp "$3" "$target/member/snap/db"; : >"$log" ;;
+                    *) echo restored >"$target/member/snap/db"; cp "${0%/*}/log" "$log" ;;
+                esac ;;
             esac
             """;
 
@@ -64,6 +69,9 @@ abstract class RestoreFixture {
     /** No etcd runs on the other node, which may have data. */
     boolean acceptsLoss = true;
 
+    /** Of the snapshots that are stored from now on. Without any, each other node may be a member. */
+    List<Snapshot.SnapshotMember> members = List.of();
+
     Path data = Path.of("unset");
     Path snapshot = Path.of("unset");
     FakePorts fake = new FakePorts(Path.of("unset"));
@@ -72,6 +80,7 @@ abstract class RestoreFixture {
     void anOldMemberWhoseClusterHasLostItsQuorum() throws IOException {
         Path tool = Files.writeString(directory.resolve("etcdutl"), TOOL);
         Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
+        toolReportsRevision(7);
         Files.write(directory.resolve("log"), Samples.writeAheadLog(0));
         snapshot = Files.copy(
                 Path.of(RELEASED + ".db.gz"), directory.resolve("snapshot"), StandardCopyOption.REPLACE_EXISTING);
@@ -84,6 +93,10 @@ abstract class RestoreFixture {
         Files.createDirectories(data.resolve("member/wal"));
         Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
         fake = new FakePorts(data);
+    }
+
+    void toolReportsRevision(long revision) throws IOException {
+        Files.writeString(directory.resolve("revision"), revision + "\n");
     }
 
     void restore(String source, boolean dryRun) throws CommandFailed, IOException {
@@ -125,7 +138,7 @@ abstract class RestoreFixture {
                 released.get("size").getAsLong(),
                 released.get("sha256").getAsString(),
                 "3.7.4",
-                List.of());
+                members);
         Files.createDirectories(store.resolve(group + "/" + id.cluster()));
         Files.writeString(store.resolve(group + "/" + id + ".json"), description.toJson());
         Files.copy(Path.of(RELEASED + ".db.gz"), store.resolve(group + "/" + id + ".db.gz"));

@@ -10,6 +10,7 @@ import io.etcdaws.backup.changes.FetchedChangesTest;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -20,6 +21,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -482,6 +484,61 @@ class RestoreTest extends RestoreFixture {
         assertTrue(why.contains("To try its data, run: etcd-aws snapshot restore file://" + newest + ".db.gz"), why);
         restore("file://" + newest + ".db.gz", false);
         assertEquals("restored", inPlace());
+    }
+
+    @Test
+    void aSuspectSnapshotIsNotChosenAfterItHasLostItsDescription() throws Exception {
+        SnapshotId good = store("etcd", "c1/2026-01-01T000000Z", 8);
+        Files.delete(directory.resolve("store/etcd/" + store("etcd", "c1/2026-01-02T000000Z", 9) + ".json"));
+        Files.writeString(directory.resolve("store/etcd/c1/suspect-2026-01-02T000000Z.txt"), "");
+
+        restore(sourceOf(true), true);
+
+        assertTrue(fake.said.contains("Data to restore: " + good), fake.said);
+    }
+
+    @Test
+    void aSnapshotWithoutDescriptionIsOfferedWithoutReplaceIfItLeadsFurther() throws IOException {
+        store("etcd", "c1/2026-01-01T000000Z", 8);
+        Files.delete(directory.resolve("store/etcd/" + store("etcd", "c1/2026-01-02T000000Z", 9) + ".json"));
+        acceptsLoss = false;
+        replace = true;
+
+        String why = refusalOf("latest");
+
+        assertTrue(why.endsWith("restore latest --revision 387@c1 --accept-data-loss"), why);
+    }
+
+    @Test
+    void warnsOfASnapshotThatNoSecondMemberHasConfirmed() throws Exception {
+        Path description = directory.resolve("store/etcd/" + store("etcd", "c1/2026-01-02T000000Z", 9) + ".json");
+        Files.writeString(
+                description,
+                Files.readString(description).replace("\"size\"", "\"unconfirmed\": \"it was alone\", \"size\""));
+
+        restore("latest", true);
+
+        assertTrue(fake.said.contains("No second member has confirmed the keys of this snapshot"), fake.said);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void warnsOfABackupWithoutRecordedChanges(boolean byUrl) throws Exception {
+        store("etcd", "c1/2026-01-01T000000Z", 8);
+
+        restore(sourceOf(byUrl), true);
+
+        assertTrue(fake.said.contains("also copy LOCATION/@changes/GROUP"), fake.said);
+    }
+
+    @Test
+    void warnsOfADatabaseThatStaysAboveTheQuota() throws Exception {
+        fake.quota = Optional.of(new Quota(10_000));
+
+        restore(snapshot.toString(), true);
+
+        assertTrue(fake.said.contains("The database was not compacted"), fake.said);
+        assertTrue(fake.said.contains("the cluster will refuse writes"), fake.said);
     }
 
     @Test
