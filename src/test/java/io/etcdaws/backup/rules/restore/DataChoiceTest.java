@@ -406,6 +406,37 @@ class DataChoiceTest {
     }
 
     @Test
+    void theStateBeforeARestoreIsTheLatestIfTheRestoringNodeIsGone() {
+        snapshot(10);
+        tag = "replacing c2 on i-0000000f replaces c1";
+
+        assertRestores(stored(Kind.BEFORE_RESTORE, 0xc1, 60));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 20", "12, 15"})
+    void afterADamagedSnapshotTheDataThatLeadsFurthestIsOffered(long recorded, long offered) {
+        snapshot(10);
+        withoutQuorum(1, 15);
+        Candidate damaged = snapshot(30);
+
+        Optional<Candidate> next = choice().nextAfter(damaged, it -> it.withChanges(recorded, Optional.empty()));
+
+        assertEquals(offered, next.orElseThrow().version().revision());
+    }
+
+    @Test
+    void theDataOfANodeIsOfferedIfTheOnlySnapshotBeforeAMomentIsDamaged() {
+        Candidate damaged = snapshot(10);
+        Candidate own = withoutQuorum(1, 15);
+
+        until = Moment.atRevision(15);
+        assertEquals(Optional.of(own), choice().nextAfter(damaged, it -> it));
+        until = Moment.atRevision(14);
+        assertEquals(Optional.empty(), choice().nextAfter(damaged, it -> it));
+    }
+
+    @Test
     void namesTheSnapshotOfTheClusterBeforeTheGroupWasCreatedAgain() {
         stored(Kind.SNAPSHOT, 0xc0, 500);
         Candidate empty = snapshot(1);

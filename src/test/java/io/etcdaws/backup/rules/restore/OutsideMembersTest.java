@@ -84,4 +84,21 @@ class OutsideMembersTest {
                                 seen(new PeerState.NotServing()))
                         .found());
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void membersWithDnsNamesThatWaitForAQuorumAreOutsideUnlessAsManyWaitInTheGroup(int named, boolean refused) {
+        PeerState waiting = new PeerState.HoldsData(Samples.CLUSTER, List.of(), "3.5.0");
+        List<Candidate.KnownMember> members = new ArrayList<>();
+        Map<Address, PeerState> answers = new HashMap<>();
+        for (int number = 1; number <= named; number++) {
+            Address name = new Address("etcd-" + number + ".example");
+            members.add(new Candidate.KnownMember("etcd-" + number, name));
+            answers.put(name, waiting);
+        }
+
+        OutsideMembers found = new OutsideMembers(Samples.CLUSTER, members, answers, Map.of(), seen(waiting));
+
+        assertEquals(refused, found.refusal().isPresent());
+    }
 }

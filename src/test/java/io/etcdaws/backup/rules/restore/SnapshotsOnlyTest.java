@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotsOnlyTest {
     private static final ClusterId OLD = new ClusterId(0xc1);
@@ -25,6 +28,20 @@ class SnapshotsOnlyTest {
     @Test
     void aSnapshotThatBeganAfterTheTimeShowsIt() {
         assertEquals(Optional.of(OLD), clusterAt(100, saved(110, 111), 200));
+    }
+
+    @Test
+    void aSnapshotFromTheFutureDoesNotHideAClusterThatHasRecordedBeforeIt() {
+        assertEquals(Optional.empty(), clusterAt(100, saved(1200, 1201), 50));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 1", "99, 100", "101, 100"})
+    void aSnapshotThatWasReadAfterTheTimeCountsOnlyIfItBeganAtThatVeryTime(long time, long revision) {
+        Optional<Moment> moment =
+                SnapshotsOnly.momentOf(START.plusSeconds(time), List.of(saved(0, 1), saved(99, 101)), Map.of());
+
+        assertEquals(OptionalLong.of(revision), moment.orElseThrow().revision());
     }
 
     private static Optional<ClusterId> clusterAt(long time, SnapshotsOnly.Saved second, long newClusterRecords) {
