@@ -171,6 +171,16 @@ class SnapshotsTest {
     }
 
     @Test
+    void aSnapshotThatHasLostItsDataDoesNotCountAsABackup() throws IOException {
+        save(snapshots, CONTENT, 0);
+        assertEquals(List.of(ID), snapshots.unmarked().toList());
+
+        store.delete("group/" + ID + ".db.gz");
+
+        assertEquals(List.of(), snapshots.unmarked().toList());
+    }
+
+    @Test
     void namesTheFixOfADirectoryThatItCannotWrite() {
         IOException readOnly = store.explain("write", new FileSystemException("/x", null, "Read-only file system"));
         IOException denied = store.explain("write", new AccessDeniedException("/x"));

@@ -11,6 +11,7 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.round.LastSnapshots;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarm;
 import io.etcdaws.membership.rules.comparison.Findings;
@@ -50,6 +51,7 @@ public final class JobBench implements Jobs.Reports {
     public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
     OwnDisk disk = answering(OwnDisk.class, Map.of());
     WitnessStore witnesses = answering(WitnessStore.class, Map.of());
+    public EntryStore entries = answering(EntryStore.class, Map.of());
     public Drill drill = (snapshots, snapshot, seen) -> "it is good";
     public Optional<Backups> backups = Optional.empty();
     public Optional<RecordingHealth> recording = Optional.empty();
@@ -81,10 +83,14 @@ public final class JobBench implements Jobs.Reports {
                 drill,
                 disk,
                 witnesses,
-                answering(EntryStore.class, Map.of()),
+                entries,
                 clock,
                 conditions,
                 this);
+    }
+
+    public LastSnapshots.Saver lastSnapshots() {
+        return new Jobs().lastSnapshots(parts()).orElseThrow();
     }
 
     public void start(String... names) {
