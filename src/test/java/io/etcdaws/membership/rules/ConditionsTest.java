@@ -56,6 +56,24 @@ class ConditionsTest {
     }
 
     @Test
+    void aNodeWithAShortLogAdvisesAStepForEachNodeThatDoesNotAnswer() {
+        Scene scene = scene("a voter not-serving", "b voter not-serving", "c voter hangs")
+                .data("member 1 of c1 short_log");
+
+        has(Kind.BAD_DATA, "must not start", "i-0000000b: start etcd there", scene);
+        has(Kind.BAD_DATA, "must not start", "i-0000000c: etcd hangs there", scene);
+    }
+
+    @Test
+    void afterARollbackOfAllVolumesTheLongestLogIsToStartFirstAndWithOnlyAMajority() {
+        Scene scene = scene("a voter not-serving", "b voter not-serving", "c voter not-serving")
+                .data("member 1 of c1 short_log rolled-back");
+
+        has(Kind.BAD_DATA, "must not start", "Begin on the node whose log ends at the highest entry", scene);
+        has(Kind.BAD_DATA, "must not start", "only until a majority", scene);
+    }
+
+    @Test
     void aMemberThatMapsToNoInstanceIsForeign() {
         Scene scene = scene(A, B)
                 .member("15 onprem 10.0.0.3")

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.Samples;
 import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
@@ -10,6 +11,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
+import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -152,7 +154,8 @@ public final class Lines {
 
     /**
      * {@code empty}, {@code unknown}, {@code holds-data} if its ids cannot be read, or {@code member 3 of c1}; then
-     * perhaps {@code written-on a}, {@code unreadable-note}, {@code damaged}, {@code differs}, {@code rebuilt 2} or {@code disk-full}.
+     * perhaps {@code written-on a}, {@code unreadable-note}, {@code damaged}, {@code differs}, {@code rebuilt 2}, {@code disk-full},
+     * {@code short_log rolled-back} or {@code ran-as c}.
      */
     public static DataDirectory data(String line) {
         List<String> words =
@@ -181,7 +184,8 @@ public final class Lines {
                 .findFirst()
                 .map(kind -> new Flaw(kind, data.identity().orElseThrow(), List.of("a check has failed")));
         int rebuilt = words.indexOf("rebuilt");
-        return flaw.isEmpty()
+        int ranAs = words.indexOf("ran-as");
+        return flaw.isEmpty() && ranAs < 0
                 ? Examination.NONE
                 : new Examination(
                         flaw,
@@ -189,12 +193,16 @@ public final class Lines {
                         rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
                         words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
                         words.contains("short_log") || words.contains("lost_entries"),
-                        Optional.empty(),
+                        Optional.of(new StoppedData.Noted(42, "/etc/etcd-peers.entry"))
+                                .filter(any -> words.contains("rolled-back")),
                         words.contains("other-version")
                                 ? Optional.of(new Trial(Trial.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),
                         false,
-                        Optional.empty());
+                        ranAs < 0
+                                ? Optional.empty()
+                                : Optional.of(
+                                        new DataDirectory.Identity(memberId(words.get(ranAs + 1)), Samples.CLUSTER)));
     }
 
     /**
