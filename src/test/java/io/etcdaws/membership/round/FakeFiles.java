@@ -27,6 +27,7 @@ final class FakeFiles implements LocalFiles {
     Optional<Condition> expiring = Optional.empty();
     Optional<String> unusable = Optional.empty();
     Examination found = Examination.NONE;
+    OptionalLong stoppedRevision = OptionalLong.empty();
     int examinations;
     int trials;
     boolean unforeseen;
@@ -105,7 +106,7 @@ final class FakeFiles implements LocalFiles {
 
     @Override
     public OptionalLong stoppedRevision(ClusterId cluster) {
-        return OptionalLong.empty();
+        return stoppedRevision;
     }
 
     @Override

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Calls;
 import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
@@ -20,7 +22,10 @@ import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests how periodic mode extends and completes lifecycle hooks. */
@@ -161,5 +166,33 @@ class LifecycleHooksTest extends PeriodicFixture {
         scanned(shutDown);
         groupActions.asked("complete TERMINATING").complete("completed");
         saves.expectNone();
+    }
+
+    @Test
+    void aShutdownStopsEtcdAfterItsSnapshotAndThenSavesItsFiles() {
+        snapshots = Optional.of((seen, stopped) -> {
+            files.done.add(stopped.isPresent() ? "files saved" : "stream saved");
+            return CompletableFuture.completedFuture("saved");
+        });
+        converged();
+        files.data = Lines.data("member 1 of c1 written-on a");
+        files.found = new Examination(
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                0,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                Optional.empty());
+        files.stoppedRevision = OptionalLong.of(7);
+        files.done.clear();
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+
+        scanned(tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new)));
+
+        assertEquals(List.of("stream saved", "start allowed", "etcd ended", "files saved"), files.done);
     }
 }

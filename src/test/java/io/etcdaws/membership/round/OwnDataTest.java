@@ -2,6 +2,7 @@ package io.etcdaws.membership.round;
 
 import static io.etcdaws.Samples.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
@@ -10,6 +11,7 @@ import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
+import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
@@ -17,6 +19,7 @@ import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
@@ -25,8 +28,11 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with data of its own decides before it has asked any member. */
 final class OwnDataTest extends ReconcilerFixture {
@@ -180,6 +186,49 @@ final class OwnDataTest extends ReconcilerFixture {
         }
         scanned(ALONE);
         assertDone();
+    }
+
+    @Test
+    void doesNotStartWithoutARoundWhileTheGroupShutsDown() {
+        start();
+        scanned(new Group("etcd", 0, ALONE.instances(), Optional.of(ClusterTag.parse("c1"))));
+
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void keepsDataThatIsNewerThanARestoreMayReplaceAndSaysSoInTheTag() {
+        String tag = "restoring c2 on i-0000000b replaces c1 c1@50";
+        files.stoppedRevision = OptionalLong.of(51);
+        etcd.answer(1, new PeerState.NotServing());
+        etcd.answer(2, new PeerState.NotServing());
+        startWithTag(tag);
+        identified();
+
+        scanned(new Group("etcd", 2, PAIR.instances(), Optional.of(ClusterTag.parse(tag))));
+
+        assertFalse(groupActions.asked("record " + tag + "@i-0000000a").isDone());
+        assertEquals(List.of(), files.done);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"empty, true", "empty ran-as a, false"})
+    void withoutItsDataAMemberStartsBesideNoQuorumOnlyIfItHasNeverRunHere(String data, boolean starts) {
+        files.data = DataDirectory.EMPTY;
+        files.found = Lines.data(data).examination();
+        List<Member> outdated = List.of(Lines.member("a never-started"), Samples.B, Samples.C);
+        etcd.answer(1, new PeerState.NotServing());
+        etcd.answer(2, Samples.serving(Samples.CLUSTER, Samples.B.id(), outdated, Optional.empty(), false, false));
+        etcd.answer(3, new PeerState.NotServing());
+
+        start(THREE);
+
+        if (starts) {
+            writer.expectMessageClass(PeersFileWriter.Write.class);
+        } else {
+            writer.expectNoMessage(Duration.ZERO);
+            assertEquals(List.of(), files.done);
+        }
     }
 
     @Test

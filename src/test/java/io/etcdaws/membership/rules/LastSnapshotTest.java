@@ -78,6 +78,15 @@ class LastSnapshotTest {
         assertEquals(Optional.empty(), saved.stoppingEtcd().attemptFor(Cause.SHUTDOWN, tagged));
     }
 
+    @ParameterizedTest
+    @CsvSource({"b voter silent, true", "b leader; c voter, false"})
+    void isReadFromTheFilesOfAStoppedEtcdUnlessAQuorumSavesTheData(String others, boolean due) {
+        Scene scene = shutDown("a voter not-serving, Terminating:Wait; " + others, "none")
+                .data("member 1 of c1");
+
+        assertEquals(due, LastSnapshot.due(scene.observation()).isPresent());
+    }
+
     @Test
     void isNeverSavedOfAReplacedCluster() {
         Scene scene = shutDown("a leader, Terminating:Wait", "none").tag("c2 replaces c1");
@@ -127,6 +136,16 @@ class LastSnapshotTest {
                 .notice(notice)
                 .desired(desired);
         assertEquals(staysStopped, scene.decide().reason().why().contains("etcd stays stopped"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c1, hold terminating", "c2 replaces c1, complete terminating"})
+    void theQuorumOfASecondClusterDoesNotSaveTheDataOfTheTaggedOne(String tag, String decided) {
+        Scene scene = shutDown("a not-serving, Terminating:Wait; b leader cluster c2", "none")
+                .data("member 1 of c1")
+                .tag(tag);
+
+        assertDecides("leave-cluster", decided, "is being shut down", scene);
     }
 
     @Test

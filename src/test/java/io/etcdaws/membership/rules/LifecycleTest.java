@@ -133,4 +133,13 @@ class LifecycleTest {
         assertTrue(LeavingTest.isExtended(
                 Scene.running("b", "a voter silent", "b voter no-quorum, ReplacingRootVolume:Wait", "c voter silent")));
     }
+
+    @Test
+    void aRestoreOnAnotherNodeDoesNotReleaseTheRootVolume() {
+        Scene scene = Scene.running("a", "a not-serving, ReplacingRootVolume:Wait", "b not-serving")
+                .data("unknown")
+                .tag("restoring c2 on i-0000000b replaces c1");
+
+        assertTrue(LeavingTest.isExtended(scene));
+    }
 }

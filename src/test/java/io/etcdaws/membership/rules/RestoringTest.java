@@ -239,6 +239,14 @@ class RestoringTest {
         assertTrue(refusal(scene, true).startsWith("this instance is leaving"), refusal(scene, true));
     }
 
+    @ParameterizedTest
+    @CsvSource({"member 1 of c2, true", "member 1 of c2 damaged, false"})
+    void restoredDataThatWasDamagedInItsPlaceMustBeRestoredAgain(String data, boolean placed) {
+        Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1");
+
+        assertEquals(placed, Restoring.isPlaced(RESTORED, Optional.of(Scene.NOW), scene.observation()));
+    }
+
     @Test
     void doesNotBeginWhileAnotherNodeRestores() {
         String tag = "restoring c2 on i-0000000b replaces c1";
