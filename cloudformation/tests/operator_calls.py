@@ -43,6 +43,8 @@ deploy quickstart etcd --upload s3://bucket/a
 deploy quickstart quick --parameter Size=2 --java none --skip-permission-check --yes
 deploy quickstart quick --java none --skip-permission-check --skip-limit-check --yes
 deploy stack etcd template.yaml --skip-limit-check --yes
+deploy stack etcd restoring.yaml --restore-from s3://old/etcd --yes
+deploy stack restored restoring.yaml --restore-from s3://old/etcd --accept-data-loss --yes
 deploy stack unchanged template.yaml
 deploy stack busy template.yaml --yes
 destroy
@@ -81,6 +83,7 @@ STAND_INS = {
         *StatusReason*) echo No updates are to be performed ;;
         *get-caller-identity*) echo 123456789012 arn:aws:iam::123456789012:user/operator ;;
         *describe-stacks*quick*Parameters*) printf 'TemplatesUrl\\thttps://example.com/t\\nArchitecture\\tamd64\\n' ;;
+        *describe-stacks*restored*Parameters*) printf 'RestoreFrom\\ts3://old/etcd\\n' ;;
         *get-bucket-location*) echo None ;;
         *describe-stack-resources*AutoScalingGroup* | *describe-tags*) echo etcd ;;
     esac""",
@@ -105,6 +108,7 @@ def results(root: Path, script: str) -> dict[str, subprocess.CompletedProcess[st
         shutil.copytree(root / "scripts", directory / "scripts", ignore=shutil.ignore_patterns("lab"), dirs_exist_ok=True)
         files = dict.fromkeys(EMPTY_FILES, "")
         files |= dict.fromkeys(("template.yaml", "cloudformation/quickstart.yaml"), "Parameters:\n  Size:\n    Type: String\n")
+        files["restoring.yaml"] = "Parameters:\n  RestoreFrom:\n    Type: String\n  RestoreAcceptDataLoss:\n    Type: String\n"
         files |= {path: f"#!/bin/bash\n{text}\n" for path, text in STAND_INS.items()}
         for path, text in files.items():
             (directory / path).parent.mkdir(exist_ok=True)

@@ -43,6 +43,8 @@ VARIANTS = [
     {"OperatingSystem": "debian-12"},
     {"TlsAuthoritySource": "secretsmanager", "TlsAuthority": "etcd/ca"},
     {"TlsAuthoritySource": "ssm", "TlsAuthority": "etcd/ca", "TlsKmsKeyArn": KEY},
+    {"CopyBucket": "copy"},
+    {"RestoreFrom": "s3://old/etcd"},
 ]
 REQUIRED = {"TemplatesUrl": "https://example.com/t"}
 
@@ -189,7 +191,7 @@ class ReleasedStacksTest(unittest.TestCase):
         return ((release, path.stem) for release, root in RELEASES.items() for path in sorted(root.glob("cloudformation/*.yaml")))
 
     def test_allReleasesAreCompared(self) -> None:
-        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21", "5e8e247d"}, {release for release, _ in self.released_templates()})
+        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c"}, {release for release, _ in self.released_templates()})
 
     def test_theSchemasNameThePropertiesThatReplaceAResource(self) -> None:
         self.assertIn("GroupDescription", replacing_properties("AWS::EC2::SecurityGroup"))
