@@ -16,7 +16,7 @@ WITH_ETCD = f"{sys.executable} scripts/lab/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
-WRITTEN_AT = 1798424100  # shortly after the newest certificates were made
+WRITTEN_AT = 1798712700  # shortly after the newest certificates were made
 FAKE_TIME = "LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1"
 
 
@@ -50,6 +50,7 @@ class NodeTest(unittest.TestCase):
             client = RELEASED / commit / "node/client.pem"
             root.write("/root/client.pem", client.read_text() if client.exists() else CLIENT)
             root.write("/usr/local/bin/etcd", "", 0o755)
+            root.write("/usr/local/sbin/haproxy", "#!/bin/sh\necho HAProxy version 2.6.12\n", 0o755)
             root.run("mkdir -p /var/lib/etcd/member")
         return root
 
@@ -221,6 +222,10 @@ class FourthReleaseTest(ThirdReleaseTest):
         self.assertRegex(root.read("/etc/etcd-aws/etcd-aws.env"), "ETCD_AWS_LOG_FORMAT=.?json")
         self.assertEqual((RELEASED / self.commit / f"node/proxy{PKI}/client.pem").read_text(), root.read(f"{PKI}/client.pem"))
         self.assertEqual("", root.run("find /etc/etcd-aws /opt/etcd-aws -name '*.before-setup' -o -name setup.unfinished"))
+
+
+class FifthReleaseTest(FourthReleaseTest):
+    commit = "75dae59c"
 
 
 class LaterFormatTest(NodeTest):

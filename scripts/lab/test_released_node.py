@@ -88,3 +88,6 @@ class ReleasedNodeTest(unittest.TestCase):
 
     def test_what5e8e247dOfferedStillWorks(self) -> None:
         self.check("5e8e247d")
+
+    def test_what75dae59cOfferedStillWorks(self) -> None:
+        self.check("75dae59c")
