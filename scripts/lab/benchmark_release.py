@@ -1,4 +1,4 @@
-"""The row `release` of scripts/benchmark: this jar beside that of 5e8e247d, each with its own launcher."""
+"""The row `release` of scripts/benchmark: this jar beside that of 75dae59c, each with its own launcher."""
 
 import argparse
 import os
@@ -14,7 +14,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two in one-shot mode, and runs them at the same time in periodic mode."""
     instances = lab.group(3)
     lab.etcds(instances)
-    old = Path(os.environ["RELEASED_5E8E247D"])
+    old = Path(os.environ["RELEASED_75DAE59C"])
     launchers = {"reference": old / "scripts/etcd-aws", "program": LAUNCHER}
     jars = {"reference": old / "target/etcd-aws.jar", "program": JAR}
     rows = []

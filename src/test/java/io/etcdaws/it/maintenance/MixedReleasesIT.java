@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A group has nodes of the last release and of this one. */
 class MixedReleasesIT extends RestoringTest {
-    private static final String LAST_RELEASE = "5e8e247d";
+    private static final String LAST_RELEASE = "75dae59c";
 
     @Test
     void replacesANodeAndRestoresWithEitherRelease() {

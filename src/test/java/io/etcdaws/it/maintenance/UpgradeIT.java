@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that a released jar has formed is upgraded to the present jar, node by node and under writes. */
 class UpgradeIT extends WholeProgramTest {
@@ -33,14 +35,10 @@ class UpgradeIT extends WholeProgramTest {
         assertLinesMatch(List.of("ETCD_INITIAL_CLUSTER_TOKEN=etcd-cluster-[0-9a-f]+"), token);
     }
 
-    @Test
-    void aClusterOfE5468a21IsUpgraded() {
-        upgrade("e5468a21", groupOf(3));
-    }
-
-    @Test
-    void aClusterOf5e8e247dIsUpgraded() {
-        upgrade("5e8e247d", groupOf(3));
+    @ParameterizedTest
+    @ValueSource(strings = {"e5468a21", "5e8e247d", "75dae59c"})
+    void aClusterOfALaterReleaseIsUpgraded(String commit) {
+        upgrade(commit, groupOf(3));
     }
 
     /** Returns the token lines that all peers files had before and after the upgrade. */
