@@ -1,18 +1,23 @@
 package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.snapshot.BootstrapMark;
 import io.etcdaws.backup.snapshot.Catalog;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
 import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceNote;
 import io.etcdaws.model.Pause;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -26,11 +31,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the tags, notes and snapshots that released commits wrote. {@code ReleasedPeersFilesTest} has their peers files. */
 class StoredFormatsTest {
@@ -52,6 +59,11 @@ class StoredFormatsTest {
             fb450a68 | 8 | forming   | 38aa4a3433e80bc8 |            |            | 4bae4954f61211d0 7f9e2a935381f2d7 1e8aba2dfc0e331f
             e5468a21 | 1 | serving   | 6e9eba22d9bfbb40 |            |            |
             5e8e247d | 1 | serving   | 6e9eba22d9bfbb40 |            |            |
+            75dae59c | 1 | serving   | e352a8fdc4d1ca52 |            |            |
+            75dae59c | 2 | replacing | 5c8a3dbd729d33e7 | i-00000001 |            | e352a8fdc4d1ca52
+            75dae59c | 3 | replacing | 5c8a3dbd729d33e7 | i-00000001 | i-00000002 | e352a8fdc4d1ca52
+            75dae59c | 4 | serving   | 5c8a3dbd729d33e7 |            |            | e352a8fdc4d1ca52
+            75dae59c | 8 | restoring | 5a36e4a5d7b435f4 | i-00000001 |            | 3f946c3d53ba7e99 5c8a3dbd729d33e7 e352a8fdc4d1ca52
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -74,10 +86,26 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"10,", "11, i-00000002"})
+    void readsTheLimitOfARestoreAndWritesTheSameText(int line, @Nullable String newerOn) throws IOException {
+        String text =
+                Files.readAllLines(RELEASED.resolve("75dae59c/stored/tags.txt")).get(line - 1);
+        String old = "1d8b128c07eb4f51";
+        var limit = new RevisionLimit(
+                ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new));
+        var restore = new PendingRestore(new InstanceId("i-00000003"), List.of(), false, Optional.of(limit));
+        ClusterTag expected = new ClusterTag("818f7b88da5a214f", List.of(old), true, Optional.of(restore));
+
+        assertEquals(expected, ClusterTag.parse(text));
+        assertEquals(text, expected.toString());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "fb450a68, 1121dc77de07b2fc, 1e8aba2dfc0e331f",
         "e5468a21, c8e56121b6836f64, 6e9eba22d9bfbb40",
-        "5e8e247d, c8e56121b6836f64, 6e9eba22d9bfbb40"
+        "5e8e247d, c8e56121b6836f64, 6e9eba22d9bfbb40",
+        "75dae59c, ca22bb76fd5e3500, e352a8fdc4d1ca52"
     })
     void readsTheNoteBesideDataAndWritesTheSameText(String commit, String member, String cluster) throws IOException {
         Path data = RELEASED.resolve(commit + "/stored/data");
@@ -92,9 +120,10 @@ class StoredFormatsTest {
         assertEquals(note(data), InstanceNote.text(FIRST, found.identity()) + "\n");
     }
 
-    @Test
-    void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText() throws IOException {
-        String note = note(STORED.resolve("before-first-start"));
+    @ParameterizedTest
+    @ValueSource(strings = {"fb450a68", "75dae59c"})
+    void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText(String commit) throws IOException {
+        String note = note(RELEASED.resolve(commit + "/stored/before-first-start"));
 
         assertEquals(DataDirectory.EMPTY.writtenOn(FIRST), InstanceNote.read(note, DataDirectory.EMPTY));
         assertEquals(note, InstanceNote.text(FIRST, Optional.empty()) + "\n");
@@ -122,29 +151,81 @@ class StoredFormatsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "snapshots, 2026-12-31T000000Z, false, ca22bb76fd5e3500,",
+        "other-snapshots, 2026-12-31T100833Z, false, , no other member served",
+        "other-snapshots, 2026-12-31T101002Z, true, ca22bb76fd5e3500,"
+    })
+    void readsTheConfirmationAndQuotaOfASnapshotAndWritesTheSameText(
+            String directory, String time, boolean beforeRestore, @Nullable String confirmedBy, @Nullable String whyNot)
+            throws IOException {
+        Path store = RELEASED.resolve("75dae59c/stored").resolve(directory);
+        SnapshotId id = SnapshotId.parse("e352a8fdc4d1ca52/" + time).orElseThrow();
+        Snapshots snapshots = Snapshots.of(new DirectoryStore(store), "etcd-1");
+        Snapshot snapshot = snapshots.find(id).orElseThrow();
+
+        assertEquals(
+                Optional.ofNullable(confirmedBy).map(MemberId::parseHex),
+                snapshot.provenance().confirmedBy());
+        assertEquals(Optional.ofNullable(whyNot), snapshot.provenance().whyUnconfirmed());
+        assertEquals(OptionalLong.of(2L << 30), snapshot.quota());
+        assertEquals(beforeRestore, snapshot.beforeRestore());
+        assertEquals(Files.readString(store.resolve("etcd-1/" + id + ".json")), snapshot.toJson());
+        try (InputStream data = snapshots.open(snapshot)) {
+            assertEquals(snapshot.size() + CHECKSUM_BYTES, data.readAllBytes().length);
+        }
+    }
+
     @Test
-    void readsAPauseWithItsConfirmationAndWritesTheSameText() throws IOException {
-        Map<String, String> tags = tags("paused.txt");
-        Instant from = Instant.parse("2026-12-28T02:12:48Z");
-        Instant until = Instant.parse("2026-12-28T04:12:48Z");
+    void readsWhichClusterHasBegunWithABackup() throws IOException {
+        var store = new DirectoryStore(RELEASED.resolve("75dae59c/stored/begun"));
+        BootstrapMark mark = new BootstrapMark(new StoredGroup(store, "etcd-2"));
+
+        assertTrue(mark.exists());
+        // If the mark exists, these calls only compare the cluster.
+        assertTrue(mark.write(ClusterId.parseHex("5a1d057ceaa49198"), "s3://other"));
+        assertFalse(mark.write(ClusterId.parseHex("e352a8fdc4d1ca52"), "s3://other"));
+    }
+
+    @Test
+    void readsTheRecentNamesOfRecordedChanges() {
+        var store = new DirectoryStore(RELEASED.resolve("75dae59c/stored/snapshots"));
+
+        assertEquals(
+                Optional.of(List.of(
+                        "0000000000000000004_4_2026-12-31T100726.870Z_0.changes",
+                        "0000000000000000005_5_2026-12-31T100737.125Z_0.changes")),
+                store.recentAfter("@changes/etcd-1/e352a8fdc4d1ca52/", ChangeFile.after(3)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5e8e247d, 2026-12-28T02:12:48Z, 2026-12-28T04:12:48Z, 00000001",
+        "75dae59c, 2026-12-31T10:07:57Z, 2026-12-31T12:07:57Z, 00000001 00000002"
+    })
+    void readsAPauseWithItsConfirmationAndWritesTheSameText(String commit, Instant from, Instant until, String seenBy)
+            throws IOException {
+        Map<String, String> tags = tags(commit, "paused.txt");
         Pause pause = Pause.in(tags).orElseThrow();
 
-        assertEquals(new Pause(from, until, "root@i-00000001", "moving the disks", List.of("00000001")), pause);
+        assertEquals(new Pause(from, until, "root@i-00000001", "moving the disks", words(seenBy)), pause);
         assertTrue(pause.isConfirmedBy(FIRST));
         assertEquals(tags.get(Pause.TAG), pause.tag());
     }
 
-    @Test
-    void readsTheEndOfAPauseAndWritesTheSameText() throws IOException {
-        Map<String, String> tags = tags("resumed.txt");
+    @ParameterizedTest
+    @ValueSource(strings = {"5e8e247d", "75dae59c"})
+    void readsTheEndOfAPauseAndWritesTheSameText(String commit) throws IOException {
+        Map<String, String> tags = tags(commit, "resumed.txt");
         Pause pause = Pause.in(tags).orElseThrow();
 
         assertTrue(pause.isResume());
         assertEquals(tags.get(Pause.TAG), pause.tag());
     }
 
-    private static Map<String, String> tags(String file) throws IOException {
-        return Files.readAllLines(RELEASED.resolve("5e8e247d/stored").resolve(file)).stream()
+    private static Map<String, String> tags(String commit, String file) throws IOException {
+        return Files.readAllLines(RELEASED.resolve(commit + "/stored").resolve(file)).stream()
                 .map(line -> line.split("=", 2))
                 .collect(Collectors.toMap(tag -> tag[0], tag -> tag[1]));
     }

@@ -7,7 +7,6 @@ import io.etcdaws.platform.datadir.EtcdData;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,14 +23,15 @@ class ConfigFileSearchTest {
         assertEquals(Optional.ofNullable(file), ConfigFileSearch.namedIn(unit));
     }
 
-    @Test
-    void findsTheFileOfAnEtcdThat5e8e247dHasStopped() {
-        Path stored = Path.of("src/test/resources/released/5e8e247d/stored");
+    @ParameterizedTest
+    @CsvSource({"5e8e247d, /tmp/etcd.yaml", "75dae59c, /srv/etcd.yaml"})
+    void findsTheFileOfAnEtcdThatAReleaseHasStopped(String commit, String file) {
+        Path stored = Path.of("src/test/resources/released", commit, "stored");
         EtcdData data = new EtcdData(stored.resolve("ignored"), EtcdData.Origin.SETTING, Optional.empty());
         ConfigFileSearch search = new ConfigFileSearch(data, stored.resolve("peers/etcd-peers"));
 
         assertEquals(
-                Optional.of(new EtcdConfigFile("/tmp/etcd.yaml", EtcdConfigFile.Source.STOPPED_PROCESS, false)),
+                Optional.of(new EtcdConfigFile(file, EtcdConfigFile.Source.STOPPED_PROCESS, false)),
                 search.find(data.inspect().directory(), Optional.empty()));
     }
 }

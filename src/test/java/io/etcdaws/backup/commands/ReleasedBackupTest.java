@@ -24,15 +24,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opens the backups of the releases that record changes. */
 @ParameterizedClass
-@CsvSource({"e5468a21, 2026-12-27T153000Z, 15:51:40.476Z", "5e8e247d, 2026-12-28T020000Z, 02:12:37.241Z"})
+@CsvSource({
+    "e5468a21, 6e9eba22d9bfbb40/2026-12-27T153000Z, c8e56121b6836f64, 15:51:40.476Z",
+    "5e8e247d, 6e9eba22d9bfbb40/2026-12-28T020000Z, c8e56121b6836f64, 02:12:37.241Z",
+    "75dae59c, e352a8fdc4d1ca52/2026-12-31T000000Z, 2b688658e37b7e49, 10:07:37.125Z"
+})
 class ReleasedBackupTest {
     private final Path stored;
     private final SnapshotId id;
+    private final MemberId savedBy;
     private final String deletedAt;
 
-    ReleasedBackupTest(String commit, String snapshot, String deletedAt) {
+    ReleasedBackupTest(String commit, String snapshot, String savedBy, String deletedAt) {
         this.stored = Path.of("src/test/resources/released", commit, "stored").toAbsolutePath();
-        this.id = SnapshotId.parse("6e9eba22d9bfbb40/" + snapshot).orElseThrow();
+        this.id = SnapshotId.parse(snapshot).orElseThrow();
+        this.savedBy = MemberId.parseHex(savedBy);
         this.deletedAt = deletedAt;
     }
 
@@ -55,9 +61,7 @@ class ReleasedBackupTest {
         Snapshots snapshots = in("snapshots");
         Snapshot snapshot = snapshots.find(id).orElseThrow();
 
-        assertEquals(
-                Optional.of(MemberId.parseHex("c8e56121b6836f64")),
-                snapshot.provenance().member());
+        assertEquals(Optional.of(savedBy), snapshot.provenance().member());
         assertEquals(Optional.of(id), snapshots.lastDrilled());
         try (InputStream data = snapshots.open(snapshot)) {
             assertEquals(snapshot.size() + 32, data.readAllBytes().length, "the database and its checksum");

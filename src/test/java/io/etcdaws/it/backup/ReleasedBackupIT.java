@@ -7,26 +7,27 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.WholeProgramTest;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Restores the backup that 5e8e247d wrote, the first release with evidence of times. */
+/** Restores the backups of the releases that store evidence of times. */
 class ReleasedBackupIT extends WholeProgramTest {
-    private static final String BACKUP = "file://"
-            + Path.of("src/test/resources/released/5e8e247d/stored/snapshots/etcd-1")
-                    .toAbsolutePath();
-    private static final String AT_REVISION_4 = "--at=2026-12-28T02:12:35Z";
-    private static final String AFTER_THE_LAST_FILE = "--at=2026-12-28T02:13:00Z";
-
-    @Test
-    void restoresAProvenTimeAndRefusesAnother() {
+    @ParameterizedTest
+    @CsvSource({
+        "5e8e247d, --at=2026-12-28T02:12:35Z, --at=2026-12-28T02:13:00Z",
+        "75dae59c, --at=2026-12-31T10:07:29Z, --at=2026-12-31T10:08:00Z"
+    })
+    void restoresAProvenTimeAndRefusesAnother(String commit, String atRevision4, String afterTheLastFile) {
+        String backup = "file://"
+                + Path.of("src/test/resources/released", commit, "stored/snapshots/etcd-1")
+                        .toAbsolutePath();
         LabNode node = groupOf(1).node(0).knowingItsData();
         node.machine().boot();
         node.machine().supervise();
         LabGroup.awaitHealthy(List.of(node));
 
-        assertEnds(
-                7, "--revision 5", node.run("snapshot", "restore", BACKUP, AFTER_THE_LAST_FILE, "--replace", "--yes"));
-        node.run("snapshot", "restore", BACKUP, AT_REVISION_4, "--replace", "--yes")
+        assertEnds(7, "--revision 5", node.run("snapshot", "restore", backup, afterTheLastFile, "--replace", "--yes"));
+        node.run("snapshot", "restore", backup, atRevision4, "--replace", "--yes")
                 .succeeded();
 
         assertEquals(

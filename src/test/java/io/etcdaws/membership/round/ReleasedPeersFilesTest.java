@@ -2,13 +2,16 @@ package io.etcdaws.membership.round;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.membership.peersfile.EntryFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.LastStart;
+import io.etcdaws.membership.peersfile.PeriodicLock;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.peersfile.WitnessFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
 import io.etcdaws.model.aws.InstanceId;
@@ -19,6 +22,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileFormat;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
@@ -29,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recognizes the peers files that released commits wrote, and writes the same bytes for the same cluster. */
 class ReleasedPeersFilesTest {
@@ -52,13 +56,18 @@ class ReleasedPeersFilesTest {
     @ParameterizedTest
     @EnumSource
     void opensTheExtendedFilesThatNameTheDataDirectory(PeersFileFormat format) {
-        PeersFileSettings settings = Defaults.PEERS_FILE
+        String data = "/tmp/junit-16097286496005030762/i-00000001/data";
+
+        assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, extended(format, data));
+        assertOpens("75dae59c/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
+    }
+
+    private static PeersFileSettings extended(PeersFileFormat format, String dataDirectory) {
+        return Defaults.PEERS_FILE
                 .with("format", format)
                 .with("extended", true)
-                .with("dataDirectory", Optional.of(Path.of("/tmp/junit-16097286496005030762/i-00000001/data")))
+                .with("dataDirectory", Optional.of(Path.of(dataDirectory)))
                 .build();
-
-        assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, settings);
     }
 
     @Test
@@ -66,31 +75,50 @@ class ReleasedPeersFilesTest {
         assertOpens("eee2aa00/stored/peers/plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
         assertOpens("5e8e247d/stored/peers/plain.systemd", "127.101.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens("75dae59c/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
     }
 
-    @Test
-    void opensTheLastStartAndItsTrial() {
-        Path peers = Path.of("src/test/resources/released/5e8e247d/stored/peers");
+    @ParameterizedTest
+    @CsvSource({"5e8e247d, c8e56121b6836f64, 10, 1139677215", "75dae59c, ca22bb76fd5e3500, 12, -247369677"})
+    void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
+        Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
         Trial failed = new Trial(Trial.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
         LastStart last = LastStart.read(peers.resolve("etcd-peers")).orElseThrow();
 
-        assertEquals("c8e56121b6836f64 10 1139677215", last.member() + " " + last.logged() + " " + last.stamp());
+        assertEquals(new LastStart(member, logged, stamp, last.trial()), last);
         assertEquals(
-                Optional.of(new LastStart("c8e56121b6836f64", 12, 34, Optional.of(failed))),
+                Optional.of(new LastStart(member, 12, 34, Optional.of(failed))),
                 LastStart.read(peers.resolve("after-trial")));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"e5468a21", "5e8e247d"})
-    void opensTheFilesBesideIt(String commit) {
+    @CsvSource({
+        "e5468a21, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
+        "5e8e247d, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
+        "75dae59c, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
+    })
+    void opensTheFilesBesideIt(String commit, String cluster, String own, String other) {
         Path peersFile = Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers");
-        MemberId member = MemberId.parseHex("c8e56121b6836f64");
-        var identity = new DataDirectory.Identity(member, ClusterId.parseHex("6e9eba22d9bfbb40"));
+        MemberId member = MemberId.parseHex(own);
+        var identity = new DataDirectory.Identity(member, ClusterId.parseHex(cluster));
 
         assertEquals(
-                Optional.of(new Witnesses(identity, Set.of(member, MemberId.parseHex("b2")))),
+                Optional.of(new Witnesses(identity, Set.of(member, MemberId.parseHex(other)))),
                 new WitnessFile(peersFile).read());
         assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
+    }
+
+    @Test
+    void opensTheLastEntryAndTheLockOfPeriodicMode() {
+        Path stored = Path.of("src/test/resources/released/75dae59c/stored");
+        Path peersFile = stored.resolve("peers/etcd-peers");
+        EtcdData data = new EtcdData(stored.resolve("data"), EtcdData.Origin.SETTING, Optional.empty());
+        var identity = data.inspect().directory().identity().orElseThrow();
+
+        assertEquals(
+                Optional.of(12L),
+                new EntryFile(peersFile, data.files()).read(identity).map(StoppedData.Noted::entry));
+        assertEquals(PeriodicLock.State.RELEASED, PeriodicLock.beside(peersFile).state());
     }
 
     private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {
