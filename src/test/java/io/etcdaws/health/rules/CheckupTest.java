@@ -180,6 +180,18 @@ class CheckupTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"rejected", "unreadable"})
+    void aGroupWithoutATagMayHaveAClusterWhereEtcdRefusesThisNode(String state) {
+        Scene scene = Scene.of("a")
+                .nodes("a not-serving", "b " + state, "c not-serving")
+                .data("empty");
+        String fixes = fixes(scene).toString();
+
+        assertEquals("Unknown", ClusterVerdict.of(scene.observation()).state());
+        assertTrue(fixes.contains("correct the other problems first"), fixes);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             not-serving                     | No quorum      | systemctl start etcd                         | open port
             hangs                           | No quorum      | systemctl restart etcd                       | open port
