@@ -91,7 +91,7 @@ class UserDataTest(unittest.TestCase):
             wait_until(lambda: "ok" in cluster.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), "the load balancer sees a healthy member")
             events = "aws logs get-log-events --log-stream-name audit --query 'events[].message' --output text"
             wait_until(lambda: f'"instance":"{fresh.instance}"' in cloud.aws_cli(f"{events} --log-group-name {PSEUDO['KeptLog']}"), "the audit lines are copied")
-            self.assertIn(f'"instance":"{fresh.instance}"', cloud.aws_cli(f"{events} --log-group-name /etcd-aws/etcd"))
+            wait_until(lambda: f'"instance":"{fresh.instance}"' in cloud.aws_cli(f"{events} --log-group-name /etcd-aws/etcd"), "both logs have them")
             cluster.await_healthy()
             wait_until(lambda: cluster.lifecycle(leaving) == "Terminating:Proceed", "the terminate hook is completed")
             leaving.destroy()

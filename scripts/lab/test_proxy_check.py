@@ -109,9 +109,9 @@ class CheckTest(DirectoryTest):
 
     def check(self, version: str) -> None:
         self.start(version)
+        held = self.await_clients_at(*self.names)
         self.periodic.kill()  # from now on, only the check can move clients
         third = next(line.split(",")[0] for line in self.etcdctl("member", "list").splitlines() if f"{self.third}:" in line)
-        held = self.await_clients_at(*self.names)
         self.etcds[self.third].send_signal(signal.SIGSTOP)
         wait_until(lambda: connected(held) == {self.first, self.second}, "clients leave only the hung member")
 

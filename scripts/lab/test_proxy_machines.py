@@ -72,6 +72,7 @@ class ServingProxyTest(SharedClusterTest):
             self.assertEqual(addresses(self.nodes), connected(held))
 
     def test_itStartsAndMovesClientsWithoutAwsAndEtcdAws(self) -> None:
+        await_clients_at(self.proxy, self.nodes)
         self.proxy.run("systemctl", "disable", "etcd-aws")
         self.cluster.cloud.aws.down = True
         self.proxy.reboot()
