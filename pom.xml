@@ -54,11 +54,14 @@
     <!-- Options of the Java that runs the unit tests. Only the exhaustive ones run long enough to benefit from the C2 compiler. -->
     <surefire.java.options>-XX:TieredStopAtLevel=1</surefire.java.options>
     <!-- Set to true to run only the integration tests. -->
-    <surefire.skip>false</surefire.skip>
+    <surefire.skip>${maven.test.skip}</surefire.skip>
+    <maven.test.skip>false</maven.test.skip>
     <!-- Unit tests with this tag run only in scripts/test with all tests, or if they are named. -->
     <excludedGroups>exhaustive</excludedGroups>
     <!-- The tags of the integration tests that run; empty for all. These need nothing but an etcd on the PATH. -->
     <it.groups>capability &amp; !s3-server</it.groups>
+    <!-- How many classes of integration tests run side by side. -->
+    <it.forks>3</it.forks>
 
     <!-- The Java that integration tests run the jar with. -->
     <lab.java.home>${java.home}</lab.java.home>
@@ -435,15 +438,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -455,50 +449,14 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
+          <proc>none</proc>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-            <arg>-Werror</arg>
             <!-- Suppresses the warning about sun.misc.Signal, which is the only way to handle SIGHUP. -->
             <arg>-XDignore.symbol.file</arg>
             <!-- With invokedynamic, each string concatenation needs a bootstrap, which slows the start. -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
-            <!-- As in .mvn/jvm.config: javac runs too briefly to benefit from the C2 compiler. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <!-- Error Prone allocates a lot. Only Linux has the option for huge pages. -->
-            <arg>-J-Xms1500m</arg>
-            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-            <arg>-J-XX:+UseTransparentHugePages</arg>
-            <!-- Error Prone reads javac's internals, which the JDK closes by default. -->
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
 
@@ -507,6 +465,7 @@
         <version>3.5.4</version>
         <configuration>
           <skip>${surefire.skip}</skip>
+          <tempDir>surefire${lab.suffix}</tempDir>
           <!-- Small worlds and simulations create short-lived objects, so a large young generation is fastest. -->
           <argLine>-XX:+UseSerialGC -Xms700m -Xmn500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${surefire.java.options}</argLine>
           <forkCount>2</forkCount>
@@ -712,12 +671,12 @@
         <version>3.5.4</version>
         <configuration>
           <!-- These tests mostly wait. Each process has its own emulated AWS and addresses. -->
-          <forkCount>3</forkCount>
+          <forkCount>${it.forks}</forkCount>
           <reuseForks>true</reuseForks>
-          <!-- In this order, the only long test that runs late is EtcdCalibrationIT, which uses little CPU. -->
           <runOrder>alphabetical</runOrder>
           <groups>${it.groups}</groups>
           <reportsDirectory>${lab.reports}</reportsDirectory>
+          <tempDir>failsafe${lab.suffix}</tempDir>
           <summaryFile>${lab.reports}/failsafe-summary.xml</summaryFile>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlab.fork=${surefire.forkNumber}</argLine>
           <systemPropertyVariables>
@@ -741,29 +700,85 @@
   </build>
 
   <profiles>
-    <!-- The edit loop: compiles and runs the unit tests, without the formatter, Error Prone and ProGuard. -->
+    <!-- The static analysis: the formatter, all warnings of javac, Error Prone and NullAway. Run mvn -Panalysis test-compile. -->
+    <profile>
+      <id>analysis</id>
+      <build>
+        <!-- In the same directory, the classes of a plain build would count as already checked. -->
+        <directory>${project.basedir}/target/analysis</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <proc combine.self="override"/>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
+                <!-- As in .mvn/jvm.config: javac runs too briefly to benefit from the C2 compiler. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <!-- Error Prone allocates a lot. Only Linux has the option for huge pages. -->
+                <arg>-J-Xms1500m</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <!-- Error Prone reads javac's internals, which the JDK closes by default. -->
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Packs a larger jar sooner, without ProGuard. -->
     <profile>
       <id>quick</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
-        <!-- In the same directory, the real build would take these classes as already checked. -->
+        <!-- Its jar must not replace the one that is shipped. -->
         <directory>${project.basedir}/target/quick</directory>
         <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>false</fork>
-              <proc>none</proc>
-              <compilerArgs combine.self="override">
-                <arg>-XDignore.symbol.file</arg>
-                <arg>-XDstringConcat=inline</arg>
-              </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
-          </plugin>
           <plugin>
             <artifactId>maven-shade-plugin</artifactId>
             <executions>
