@@ -1,233 +1,42 @@
 #!/usr/bin/env python3
-"""The measurements for scripts/benchmark; see its help. Each row is a function below."""
+"""The measurements for scripts/benchmark; see its help. Each row is a function below, or in the folder benchmarks."""
 
 from __future__ import annotations
 
 import argparse
-import base64
 import http.client
 import json
 import os
-import random
 import re
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import time
-import urllib.request
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
-from dataclasses import asdict, dataclass
+from contextlib import ExitStack
+from dataclasses import asdict
 from pathlib import Path
 from statistics import median, quantiles
 from typing import Any
 
-import botocore
-
-from server import Aws
-from support import JAR, LAUNCHER, ROOT, etcd_command, run, running, wait_until, write
+from benchmarks.changes import changes, tenfold
+from benchmarks.clients import clients
+from benchmarks.compare import compare
+from benchmarks.etcd_client import Writer, ask, encode, fill, healthy
+from benchmarks.lab import AWS_CLI, KEYS, Lab, javas
+from benchmarks.namespace import namespace
+from benchmarks.release import release
+from benchmarks.restore import restore
+from benchmarks.rows import Row, Run, compared, measure, spread
+from benchmarks.usage import usage
+from support import JAR, LAUNCHER, ROOT, run, wait_until, write
 
 SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
 PORTS = "2379,2380"
-AWS_CLI = Path(sys.executable).with_name("aws")
-KEYS = {"AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab"}
-
-
-@dataclass
-class Row:
-    """One line of the table. Lower values are better."""
-
-    what: str
-    reach: float
-    reached: float
-    unit: str
-    detail: str
-
-    @property
-    def holds(self) -> bool:
-        return self.reached <= self.reach
-
-
-@dataclass
-class Run:
-    """The time (seconds) and peak resident memory (MB) of a process."""
-
-    wall: float
-    cpu: float
-    resident: float
-
-
-def measure(command: list[str], environment: dict[str, str]) -> Run:
-    start = time.perf_counter()
-    with tempfile.TemporaryFile() as said:
-        process = subprocess.Popen(command, env=environment, stdout=said, stderr=said)
-        _, status, usage = os.wait4(process.pid, 0)
-        wall = time.perf_counter() - start
-        process.returncode = os.waitstatus_to_exitcode(status)
-        if process.returncode:
-            said.seek(0)
-            sys.exit(f"{command} ended with {process.returncode}:\n{said.read().decode()}")
-    return Run(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
-
-
-def spread(values: list[float]) -> str:
-    return f"{median(values):.2f} ({min(values):.2f}–{max(values):.2f})"
-
-
-def compared(what: str, reach: float, kind: str, values: dict[str, list[float]], unit: str = "s") -> Row:
-    ours, reference = values[kind], values["reference"]
-    return Row(what, reach, median(ours) / median(reference), "of reference", f"{spread(ours)} {unit}; reference {spread(reference)} {unit}")
-
-
-class Lab:
-    """An emulated AWS behind TLS, etcd processes, and the settings to reach them. The exit stack stops them."""
-
-    def __init__(self, work: Path, network: int, stack: ExitStack) -> None:
-        self.work, self.network, self.stack = work, network, stack
-        self.certify()
-        self.url = ""
-
-    def certify(self) -> None:
-        """Creates a certificate for the emulated AWS, and a CA bundle with it for the AWS CLI."""
-        create = "req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=127.0.0.1 -addext subjectAltName=IP:127.0.0.1 -keyout aws.key -out aws.pem"
-        export = "pkcs12 -export -in aws.pem -inkey aws.key -out aws.p12 -passout pass:benchmark"
-        run("sh", "-ec", f"cd {self.work}; openssl {create}; openssl {export}")
-        # Includes the default bundle, so that the CLI reads as many certificates as with real AWS.
-        (self.work / "bundle.pem").write_text(Path(botocore.__file__).with_name("cacert.pem").read_text() + (self.work / "aws.pem").read_text())
-
-    def trust(self, java: str) -> str:
-        """The option that makes this Java trust the emulated AWS."""
-        store = self.work / f"cacerts-{Path(java).name}"
-        if not store.exists():
-            shutil.copy(Path(java) / "lib/security/cacerts", store)
-            run(f"{java}/bin/keytool", "-importcert", "-noprompt", "-file", self.work / "aws.pem", "-keystore", store, "-storepass", "changeit")
-        return f"-Djavax.net.ssl.trustStore={store}"
-
-    def start(self, command: list[str]) -> subprocess.Popen[bytes]:
-        return self.stack.enter_context(running(*command))
-
-    def group(self, size: int) -> list[dict[str, str]]:
-        """Starts an emulated AWS with a new group. Returns the instances in the order of the peers file."""
-        aws = Aws("benchmark", f"127.{self.network}.8", size)
-        self.stack.callback(aws.stop)
-        self.url = aws.ask(f"https {self.work}/aws.p12 benchmark")
-        return [dict(instance, data=tempfile.mkdtemp(dir=self.work)) for instance in aws.instances]
-
-    def etcds(self, instances: list[dict[str, str]]) -> list[subprocess.Popen[bytes]]:
-        """Starts a cluster on these instances and waits until all members are healthy."""
-        members = ",".join(f"{each['id']}=http://{each['address']}:2380" for each in instances)
-        commands = [etcd_command("ETCD_36", each["id"], each["data"], f"http://{each['address']}", members) for each in instances]
-        started = [self.start([*command, f"--quota-backend-bytes={8 << 30}"]) for command in commands]
-        for each in instances:
-            wait_until(lambda: healthy(each["address"]), "etcd is healthy")
-        return started
-
-    def bucket(self) -> str:
-        """The URL of an S3 server with the bucket `backups`."""
-        users = self.work / "users.json"
-        credentials = [{"accessKey": "lab", "secretKey": "lab"}]
-        users.write_text(json.dumps({"identities": [{"name": "lab", "credentials": credentials, "actions": ["Admin", "Read", "Write", "List"]}]}))
-        address = f"127.{self.network}.255.1"
-        self.start([
-            os.environ["SEAWEEDFS"], "server", f"-dir={self.work}", f"-ip={address}", f"-ip.bind={address}", "-volume.max=40",
-            "-master.volumeSizeLimitMB=1000", "-master.telemetry=false", "-s3", "-s3.port=8333", f"-s3.config={users}",
-        ])  # fmt: skip
-        url = f"http://{address}:8333"
-        create = [AWS_CLI, "--region", "us-east-1", "--endpoint-url", url, "s3", "mb", "s3://backups"]
-        wait_until(lambda: subprocess.run(create, env=KEYS, capture_output=True).returncode == 0, "the S3 server answers")
-        return url
-
-    def environment(self, node: dict[str, str], java: str, **more: str) -> dict[str, str]:
-        metadata = node["metadata"]
-        peers_file = self.work / "etcd-peers"
-        return {
-            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "HOME": str(self.work),
-            "AWS_ENDPOINT_URL": self.url, "AWS_CA_BUNDLE": str(self.work / "bundle.pem"),
-            "AWS_EC2_METADATA_SERVICE_ENDPOINT": metadata, "METADATA": metadata,
-            "ETCD_AWS_PEERS_FILE_PATH": str(peers_file), "PEERS_FILE": str(peers_file),
-            "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(JAR), "JVM_SETTINGS": "/dev/null",
-            "JVM_ARCHIVE": str(self.archive(java)), "JVM_OPTIONS": self.trust(java), **KEYS, **more,
-        }  # fmt: skip
-
-    def forget_last_start(self) -> None:
-        for file in self.work.glob("etcd-peers*"):
-            file.unlink()
-
-    def archive(self, java: str, jar: Path = JAR) -> Path:
-        """The class archive for this Java, created on first use."""
-        path = self.work / f"archive-{Path(java).name}-{jar.stem}"
-        if not path.exists():
-            environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(path)}
-            subprocess.run([LAUNCHER, "--launcher-archive"], check=True, env=environment)
-        return path
-
-    @contextmanager
-    def program(self, node: dict[str, str], java: str, launcher: Path = LAUNCHER, port: int = 2378, **more: str) -> Iterator[Program]:
-        address = f"{node['address']}:{port}"
-        environment = self.environment(node, java, ETCD_AWS_MANAGEMENT_ADDRESS=address, **more)
-        with open(self.work / "program.log", "wb") as log:
-            process = subprocess.Popen([launcher], env=environment, stdout=log, stderr=log)
-        try:
-            yield Program(process, f"http://{address}/metrics")
-        finally:
-            process.terminate()
-            process.wait()
-
-
-class Program:
-    """etcd-aws in periodic mode."""
-
-    def __init__(self, process: subprocess.Popen[bytes], metrics: str) -> None:
-        self.process, self.metrics = process, metrics
-
-    def rounds(self) -> tuple[float, float]:
-        """The number of rounds and their total duration in seconds."""
-        if self.process.poll() is not None:
-            sys.exit(f"the periodic mode ended with {self.process.returncode}")
-        try:
-            text = fetch(self.metrics)
-        except OSError:
-            return 0, 0
-        found = {name: float(value) for name, value in re.findall(r"^etcd_aws_round_duration_seconds_(count|sum) (\S+)", text, re.M)}
-        return found["count"], found["sum"]
-
-    def await_rounds(self, number: int, seconds: float, pause: float = 0.2) -> tuple[float, float]:
-        wait_until(lambda: self.rounds()[0] >= number, f"round {number}", seconds, pause)
-        return self.rounds()
-
-    def resident(self) -> float:
-        """MB."""
-        status = Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(re.findall(r"VmRSS:\s+(\d+)", status)[0]) / 1024
-
-    def cpu(self) -> float:
-        """Seconds."""
-        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(") ", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
-def fetch(url: str) -> str:
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=2) as answer:
-        return answer.read().decode()
-
-
-def healthy(address: str) -> bool:
-    """Whether a read through this member reaches a quorum."""
-    try:
-        return '"true"' in fetch(f"http://{address}:2379/health")
-    except OSError:
-        return False
-
-
-def javas() -> tuple[str, str]:
-    """A Java 17 and a Java 25."""
-    default = run(LAUNCHER, "--launcher-java").split(" ")[0]
-    return default, os.environ["JAVA_25"]
 
 
 def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -238,7 +47,7 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     plain = lab.environment(instances[0], java17)
     del plain["ETCD_AWS_JAVA_HOME"]  # only for the launcher; etcd-aws treats it as a misspelled setting
     kinds: dict[str, tuple[list[str], dict[str, str]]] = {
-        "reference": ([str(ROOT / "scripts/lab/curl-reference")], lab.environment(instances[0], java17)),
+        "reference": ([str(ROOT / "scripts/lab/benchmarks/curl-reference")], lab.environment(instances[0], java17)),
         "launcher 25": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25)),
         "launcher 17": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java17)),
         "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25, ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
@@ -555,57 +364,11 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
     ]
 
 
-def encode(text: bytes) -> str:
-    return base64.b64encode(text).decode()
-
-
-def ask(url: str, path: str, **body: Any) -> Any:
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"{url}/v3/{path}", json.dumps(body).encode(), timeout=30) as answer:
-        return json.load(answer)
-
-
-def put(url: str, key: str, value: bytes) -> None:
-    ask(url, "kv/put", key=encode(key.encode()), value=encode(value))
-
-
-def fill(url: str, megabytes: int) -> None:
-    """Writes repetitive text that resembles Kubernetes data."""
-    chance = random.Random(1)
-    for number in range(megabytes):
-        lines = (f'{{"name":"pod-{chance.getrandbits(64):x}","namespace":"default","uid":"{chance.getrandbits(128):x}"}}' for _ in range(11_000))
-        put(url, f"filling/{number}", "\n".join(lines).encode()[:1_000_000])
-
-
-class Writer:
-    """A client that writes small values, and measures how long each takes."""
-
-    def __init__(self, url: str) -> None:
-        self.url, self.took, self.ends = url, [0.0], threading.Event()
-        self.thread = threading.Thread(target=self.write)
-
-    def write(self) -> None:
-        while not self.ends.wait(0.02):
-            start = time.perf_counter()
-            while True:
-                try:
-                    put(self.url, "written", b"x")
-                    break
-                except OSError:  # such as a time-out when the leader changed
-                    time.sleep(0.02)
-            self.took.append(time.perf_counter() - start)
-
-    def __enter__(self) -> Writer:
-        self.thread.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.ends.set()
-        self.thread.join()
-
-
 ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "once": once, "probe": probe, "memory": memory, "jar": jar, "decide": decide, "wait": wait,
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
+    "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
+    "namespace": namespace, "usage": usage,
 }  # fmt: skip
 
 
@@ -626,17 +389,6 @@ def surroundings() -> dict[str, str]:
 
 
 def main() -> None:
-    # These import this module.
-    from benchmark_changes import changes, tenfold
-    from benchmark_clients import clients
-    from benchmark_compare import compare
-    from benchmark_namespace import namespace
-    from benchmark_release import release
-    from benchmark_restore import restore
-    from benchmark_usage import usage
-
-    ROWS.update(release=release, restore=restore, changes=changes, tenfold=tenfold, compare=compare, clients=clients)
-    ROWS.update(namespace=namespace, usage=usage)
     parser = argparse.ArgumentParser()
     parser.add_argument("--repetitions", type=int, default=10)
     parser.add_argument("--rounds", type=int, default=2000)

@@ -15,7 +15,7 @@ from moto.server import DomainDispatcherApplication, create_backend_app
 from werkzeug import Client, Request, Response
 from werkzeug.serving import BaseWSGIServer, make_server
 
-from cloudwatch_cbor import with_cbor
+from emulators.cloudwatch_cbor import with_cbor
 from support import ARCHIVE, JAR, ROOT
 
 MOTO = with_cbor(DomainDispatcherApplication(create_backend_app))

@@ -365,7 +365,7 @@ class DocumentationTest(unittest.TestCase):
     BY_HAND = "Upgrade from etcd 2"
 
     def test_everyCommandOfTheRunbooksIsRunByATest(self) -> None:
-        tests = "".join(file.read_text() for file in (SCRIPTS / "lab").glob("*.py"))
+        tests = "".join(file.read_text() for file in (SCRIPTS / "lab").rglob("*.py"))
         books = runbooks.runbooks()
         books.pop(self.BY_HAND)
         named = re.findall(r'\(?"([A-Z][a-z ]+)", "([^"]+)"', tests)

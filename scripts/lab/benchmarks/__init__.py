@@ -1,0 +1,1 @@
+"""The larger rows of scripts/benchmark, and what all rows share."""

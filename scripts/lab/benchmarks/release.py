@@ -1,0 +1,51 @@
+"""The row `release` of scripts/benchmark: this jar beside that of 75dae59c, each with its own launcher."""
+
+import argparse
+import os
+import subprocess
+from contextlib import ExitStack
+from pathlib import Path
+
+from benchmarks.lab import Lab, javas
+from benchmarks.rows import Row, Run, compared, measure
+from support import JAR, LAUNCHER
+
+
+def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
+    """Alternates the two in one-shot mode, and runs them at the same time in periodic mode."""
+    instances = lab.group(3)
+    lab.etcds(instances)
+    old = Path(os.environ["RELEASED_75DAE59C"])
+    launchers = {"reference": old / "scripts/etcd-aws", "program": LAUNCHER}
+    jars = {"reference": old / "target/etcd-aws.jar", "program": JAR}
+    rows = []
+    for name, java in zip(("17", "25"), javas(), strict=True):
+        settings = {
+            kind: {"JVM_JAR": str(jar), "JVM_ARCHIVE": f"{lab.work}/{kind}-{name}", "ETCD_AWS_PEERS_FILE_PATH": f"{lab.work}/etcd-peers-{kind}"}
+            for kind, jar in jars.items()
+        }
+        environments = {kind: lab.environment(instances[0], java, **settings[kind]) for kind in launchers}
+        runs: dict[str, list[Run]] = {kind: [] for kind in launchers}
+        for kind, launcher in launchers.items():
+            subprocess.run([launcher, "--launcher-archive"], check=True, env=environments[kind])
+        for _ in range(options.repetitions):
+            for kind, launcher in launchers.items():
+                lab.forget_last_start()
+                runs[kind].append(measure([str(launcher), "--once"], environments[kind]))
+        with ExitStack() as stack:
+            quick = {"ETCD_AWS_RECONCILE_INTERVAL": "100ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
+            programs = {
+                kind: stack.enter_context(lab.program(instances[0], java, launcher, port, **quick, **settings[kind]))
+                for port, (kind, launcher) in enumerate(launchers.items(), 2400)
+            }
+            for program in programs.values():
+                program.await_rounds(200, 600, 5)
+            cpu = {kind: [1000 * program.cpu() / program.rounds()[0]] for kind, program in programs.items()}
+            memory = {kind: [program.resident()] for kind, program in programs.items()}
+        rows += [
+            compared(f"one-shot, wall time, JDK {name}", 1.05, "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
+            compared(f"one-shot, memory, JDK {name}", 1.05, "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
+            compared(f"periodic mode, CPU time per round, JDK {name}", 1.05, "program", cpu, "ms"),
+            compared(f"periodic mode, memory, JDK {name}", 1.05, "program", memory, "MB"),
+        ]
+    return rows

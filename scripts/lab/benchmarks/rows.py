@@ -1,0 +1,55 @@
+"""Measures processes, and turns measurements into the rows of the table."""
+
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from dataclasses import dataclass
+from statistics import median
+
+
+@dataclass
+class Row:
+    """One line of the table. Lower values are better."""
+
+    what: str
+    reach: float
+    reached: float
+    unit: str
+    detail: str
+
+    @property
+    def holds(self) -> bool:
+        return self.reached <= self.reach
+
+
+@dataclass
+class Run:
+    """The time (seconds) and peak resident memory (MB) of a process."""
+
+    wall: float
+    cpu: float
+    resident: float
+
+
+def measure(command: list[str], environment: dict[str, str]) -> Run:
+    start = time.perf_counter()
+    with tempfile.TemporaryFile() as said:
+        process = subprocess.Popen(command, env=environment, stdout=said, stderr=said)
+        _, status, usage = os.wait4(process.pid, 0)
+        wall = time.perf_counter() - start
+        process.returncode = os.waitstatus_to_exitcode(status)
+        if process.returncode:
+            said.seek(0)
+            sys.exit(f"{command} ended with {process.returncode}:\n{said.read().decode()}")
+    return Run(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
+
+
+def spread(values: list[float]) -> str:
+    return f"{median(values):.2f} ({min(values):.2f}–{max(values):.2f})"
+
+
+def compared(what: str, reach: float, kind: str, values: dict[str, list[float]], unit: str = "s") -> Row:
+    ours, reference = values[kind], values["reference"]
+    return Row(what, reach, median(ours) / median(reference), "of reference", f"{spread(ours)} {unit}; reference {spread(reference)} {unit}")

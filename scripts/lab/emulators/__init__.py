@@ -1,0 +1,1 @@
+"""What the tests and benchmarks run against: AWS, machines, and stand-ins for single programs."""

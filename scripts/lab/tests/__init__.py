@@ -1,0 +1,1 @@
+"""Tests of the scripts, the packages and the deployment."""

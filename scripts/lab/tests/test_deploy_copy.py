@@ -1,0 +1,45 @@
+"""Runs the commands of docs/backup-copy.md. No emulator replicates, so they end with the requests to S3."""
+
+from typing import Any
+
+from werkzeug import Request, Response
+
+import runbooks
+from emulators.account_server import ACCOUNT
+from emulators.operator_machine import OperatorTest
+from server import listen, serve
+from support import ROOT, SCRIPTS, run
+
+PAGE = runbooks.sections(ROOT / "docs/backup-copy.md")
+TOPIC = "arn:aws:sns:eu-west-1:123456789012:topic"
+
+
+class CopyCommandsTest(OperatorTest):
+    def follow(self, commands: str, **variables: str) -> str:
+        variables |= {"BUCKET": "source", "COPY_REGION": "eu-west-1", "COPY_TOPIC_ARN": TOPIC}
+        return run("env", "-C", ROOT, "bash", "-ec", commands, text="yes\n", **self.environment | variables)
+
+    def test_oneStackMakesTheBucketAndOneParameterCopiesToIt(self) -> None:
+        self.deploy_stack("etcd-peers")
+        create, turn_on = PAGE["Set it up"]
+        bucket = self.follow(create).split("\nCopyBucket\t")[1].strip()
+        self.assertEqual([TOPIC], self.aws.stack("etcd-copy").properties("CopyLagAlarm")["AlarmActions"])
+        self.report_leader("etcd", 1)
+        self.assertRegex(self.follow(turn_on, COPY_BUCKET=bucket), "(?s)Copy the existing files.*metrics of the copy.*CopyRoleArn")
+        (rule,) = self.aws.stack("etcd").properties("SnapshotBucket")["ReplicationConfiguration"]["Rules"]
+        self.assertEqual(f"arn:aws:s3:::{bucket}", rule["Destination"]["Bucket"])
+        self.assertRegex(run(SCRIPTS / "destroy", "etcd-copy", text="etcd-copy\n", **self.environment), f"this stays.*\n  - the bucket {bucket}")
+        self.assertIn(bucket, self.buckets())
+
+    def test_theJobForTheExistingFilesIsAValidRequest(self) -> None:
+        jobs = []
+
+        def receive(request: Request) -> Any:
+            jobs.append(request.get_data(as_text=True))
+            return Response("<CreateJobResult><JobId>job-1</JobId></CreateJobResult>")
+
+        # S3 Control puts the account before the host name, so the server acts as a proxy.
+        network = {"http_proxy": serve(listen(receive)), "no_proxy": "", "AWS_ENDPOINT_URL": "http://control.invalid"}
+        (command,) = PAGE["Copy the existing files"]
+        self.assertIn("job-1", self.follow(command, ACCOUNT=ACCOUNT, COPY_ROLE_ARN=f"arn:aws:iam::{ACCOUNT}:role/copy", **network))
+        self.assertRegex(jobs[0], "<S3ReplicateObject.*<SourceBucket>arn:aws:s3:::source<.*NONE.*FAILED")

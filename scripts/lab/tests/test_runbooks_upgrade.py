@@ -1,0 +1,68 @@
+"""Upgrades etcd with the commands of docs/upgrades.md, on machines in one-shot mode."""
+
+import shlex
+import unittest
+from pathlib import Path
+
+from emulators.cluster import SecureCluster
+from emulators.machine_image import ETCD_ARCHIVE, QUICKER_FILE, Release, etcd_release
+from runbooks import block
+from support import run, sha256, write
+
+
+def versions(cluster: SecureCluster) -> set[str]:
+    """The minor versions that the members report, such as 3.4."""
+    return {".".join(cluster.etcdctl(node, "endpoint", "status")[0]["Status"]["version"].split(".")[:2]) for node in cluster.nodes}
+
+
+def broken_release(directory: Path) -> Release:
+    """A release whose etcd exits at once. An etcd that is too old for the data may serve for a moment before it fails."""
+    archive = directory / "broken.tar.gz"
+    run("tar", "-czf", archive, "-C", "/bin", "--transform=s|false|etcd-linux-amd64/etcd|", "false")
+    return Release(archive, sha256(archive))
+
+
+def upgrade(cluster: SecureCluster, release: Release, command: str, code: int = 0) -> str:
+    """Runs a runbook command locally, with an ssh stub that enters the nodes. Returns its output."""
+    entered = ""
+    for node in cluster.nodes:
+        node.put(release.archive, ETCD_ARCHIVE)
+        entered += f'root@{node.address}) exec {shlex.join(node.command("env", "HOME=/root", "bash", "-c"))} "cd; $2" ;;\n'
+    ssh = write(cluster.cloud.work / "ssh", f"#!/bin/bash\ncase $1 in\n{entered}esac\n", 0o755)
+    variables = {"ETCD_ARCHIVE": ETCD_ARCHIVE, "ETCD_SHA256": release.checksum, "NODES": " ".join(node.address for node in cluster.nodes)}
+    return run("bash", "-ec", f"export PATH={ssh.parent}:$PATH\n{command}\necho upgraded", code=code, timeout=1200, **variables)
+
+
+class EtcdUpgradeTest(unittest.TestCase):
+    def test_aClusterOf34WithTlsIsUpgradedOneMinorVersionAtATimeWhileClientsWrite(self) -> None:
+        befores = {"3.5": block("Upgrade etcd", "SNAPSHOT_COUNT=10"), "3.6": block("Upgrade etcd", "SNAPSHOT_COUNT=\n"), "3.7": ":"}
+        with SecureCluster("once", etcd="ETCD_34") as cluster:
+            first, other, _ = cluster.nodes
+            self.assertIn("=https://", first.run("cat", "/etc/sysconfig/etcd-peers"))
+            plain = first.try_run("curl", "-sS", "-k", f"https://{other.address}:2379/version")
+            self.assertNotIn("etcdserver", plain)  # a client certificate is required
+            cluster.etcdctl(first, "put", "greeting", "hello")
+            with cluster.writing(first):
+                for version, before in befores.items():
+                    for node in cluster.nodes:
+                        cluster.run_block(node, before)
+                    said = upgrade(cluster, etcd_release(f"ETCD_{version.replace('.', '')}"), block("Upgrade etcd", "ssh"))
+                    self.assertEqual(3, said.count("saved /var/lib/etcd/before-upgrade-"))
+                    self.assertEqual({version}, versions(cluster))
+                cluster.run_block(first, block("Restart etcd", "restart-etcd"))
+            self.assertIn("hello", other.run(*cluster.etcdctl_command("get", "greeting")))
+            tested = "export ETCD_AWS_SNAPSHOT_LOCATION=file:///tmp/backups; etcd-aws snapshot save && etcd-aws snapshot verify"
+            self.assertIn("has the same keys as the cluster", first.run("bash", "-ec", tested))
+
+    def test_anEtcdThatDoesNotStartIsReplacedByTheOldOneAndNoOtherNodeIsUpgraded(self) -> None:
+        with SecureCluster("once") as cluster:
+            first = cluster.nodes[0]
+            first.run("sh", "-ec", f"rm {QUICKER_FILE.format('etcd')}; systemctl daemon-reload")  # each failed start costs CPU time
+            # The first node already has this version installed, but does not run it yet.
+            before = f'ssh root@{first.address} "etcd-aws setup --again --etcd $ETCD_ARCHIVE --etcd-sha256 $ETCD_SHA256"\n'
+            command = block("Upgrade etcd", "ssh").replace("5m", "20s").strip()
+            said = upgrade(cluster, broken_release(cluster.cloud.work), f"{before}{command} || {command}", code=1)  # a second attempt must also fail
+            self.assertNotIn("\nupgraded\n", said)
+            self.assertEqual(2, said.count("putting the old version and settings of etcd back"), said)
+            cluster.await_healthy()
+            self.assertEqual({"3.6"}, versions(cluster))

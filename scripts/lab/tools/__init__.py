@@ -1,0 +1,1 @@
+"""What installs the tools, lints, and runs the tests."""
