@@ -24,6 +24,10 @@ public final class LabNode {
     /** etcd-aws itself times out after 5 minutes. This limit leaves a margin for a busy machine. */
     public static final Duration LIMIT = Duration.ofMinutes(6);
 
+    /** Most runs of a test end within seconds, so the compilers that the launcher allows would cost more CPU time than they save. */
+    private static final String LESS_COMPILING = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
+            + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+
     private final Cloud cloud;
     private final String id;
     private final String address;
@@ -53,6 +57,7 @@ public final class LabNode {
         this.etcdFlags = new ArrayList<>(etcdFlags);
         variables.put("PATH", Path.of(version.binary("etcd")).getParent() + ":/usr/bin:/bin");
         variables.put("ETCD_AWS_PEERS_FILE_PATH", peersFile().toString());
+        variables.put("JVM_OPTIONS", LESS_COMPILING);
         // A new cluster is formed sooner than by default.
         variables.put("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "1s");
         variables.put("ETCD_AWS_AWS_SCAN_MAX_AGE", "500ms");

@@ -235,7 +235,8 @@ public final class LiveGroup {
         assertEquals(Set.of(), writer.lost(), "acknowledged writes that cannot be read");
         polls.stop();
         assertEquals(List.of(), violations(), () -> "audits: " + ProgramLogs.audits(group.nodes()));
-        assertEquals(List.of(), unaudited(), "changes of the member list that no program's log accounts for");
+        // A node logs a change after it has made it.
+        Awaitility.await("a line in a log for each change of the member list").until(this::unaudited, List::isEmpty);
     }
 
     private List<Change> unaudited() {

@@ -173,7 +173,10 @@ class CompareIT extends WholeProgramTest {
     void theDrillFindsAWrongValueOfTheMemberThatSaved() {
         LabGroup group = servingWithStore(groupOf(3));
         LabNode sick = group.node(0);
+        // etcd 3.5 reads the last write from its memory until the next one.
+        Repeater writes = Repeater.start(Duration.ofMillis(200), () -> sick.etcdctl("put", "busy", "yes"));
         WrongValue.plant(sick);
+        writes.stop();
         // With another member away, no majority can tell who is wrong.
         group.node(2).killEtcd();
         sick.run("snapshot", "save").succeeded();
