@@ -56,8 +56,8 @@
     <!-- Set to true to run only the integration tests. -->
     <surefire.skip>${maven.test.skip}</surefire.skip>
     <maven.test.skip>false</maven.test.skip>
-    <!-- Unit tests with this tag run only in scripts/test with all tests, or if they are named. -->
-    <excludedGroups>exhaustive</excludedGroups>
+    <!-- Unit tests with these tags run only in scripts/test with all tests, or if they are named. -->
+    <excludedGroups>exhaustive,root</excludedGroups>
     <!-- The tags of the integration tests that run; empty for all. These need nothing but an etcd on the PATH. -->
     <it.groups>capability &amp; !s3-server</it.groups>
     <!-- How many classes of integration tests run side by side. -->

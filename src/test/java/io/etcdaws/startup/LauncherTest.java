@@ -23,8 +23,8 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,7 +99,7 @@ final class LauncherTest {
         "--config setup status, false",
         "history setup, false"
     })
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @Tag("root")
     void theCommandDecidesAboutTheUserAlsoAfterOptions(String arguments, boolean staysRoot) throws Exception {
         script("bin/setpriv", "printf dropped");
         environment.put("JVM_JAR", directory + "/etcd-aws.jar");
@@ -162,7 +162,7 @@ final class LauncherTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @Tag("root")
     void rootRunsNothingThatTheSettingsOfAnotherUserName() throws Exception {
         Path theirs = Files.setAttribute(Files.createFile(directory.resolve("env")), "unix:uid", 65534);
         script("bin/setpriv", "printf %s \"$1 $A\"");
@@ -179,7 +179,7 @@ final class LauncherTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @Tag("root")
     void rootNeitherWritesNorUsesAnArchiveInADirectoryOfAnotherUser() throws Exception {
         Path theirs = Files.setAttribute(Files.createDirectory(directory.resolve("cache")), "unix:uid", 65534);
         Path archive = Files.createSymbolicLink(theirs.resolve("archive"), script("bin/setpriv", "printf %s \"$*\""));

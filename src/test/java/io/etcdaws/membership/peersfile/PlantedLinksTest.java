@@ -14,12 +14,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Root uses the peers file of a packaged node, whose directory belongs to etcd's user. */
-@EnabledIfSystemProperty(named = "user.name", matches = "root")
+@Tag("root")
 class PlantedLinksTest {
     private static final String SECRET = "1 2 3\n"; // It would pass as witnesses, and as a last start.
 

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,7 +89,7 @@ class EndpointsCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @Tag("root")
     void rootFollowsALinkToADirectoryOnlyIfNoOtherUserCouldHavePutIt() throws IOException {
         Path precious = Files.createDirectory(directory.resolve("precious"));
         Path state = Files.createDirectory(directory.resolve("state"));

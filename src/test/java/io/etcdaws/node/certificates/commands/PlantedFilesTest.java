@@ -17,15 +17,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Puts links and other files of etcd's user at each path that the commands use, as if its directory were that user's. */
-@EnabledIfSystemProperty(named = "user.name", matches = "root")
+@Tag("root")
 class PlantedFilesTest {
     private final NodeCommands commands;
     private final TestNode node;

@@ -16,12 +16,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What etcd's user could have put where {@code setup} reads, writes or runs something. */
-@EnabledIfSystemProperty(named = "user.name", matches = "root")
+@Tag("root")
 class SetupTrustTest {
     private static final int ETCD = 65534;
 
