@@ -1,0 +1,90 @@
+"""The suites of scripts/test. None may take more than 15 minutes on two processors.
+
+They start in this order. Long ones come first, so that no processor is idle at the end. Those with machines stand together,
+because the many processes of a machine take the CPU time from integration tests.
+"""
+
+from tools.suite import (
+    Suite,
+    Tools,
+    integration_classes,
+    integration_tests,
+    maven,
+    python_tests,
+    unit_tests,
+)
+
+
+def preparation(suites: list[Suite]) -> list[Suite]:
+    """The steps that the suites name in `after`."""
+    option = max(suite.tools for suite in suites).setup_option
+    steps = [
+        Suite("tools", f'scripts/lab/tools/setup {option} >"$SCRATCH/tools"', after=()),
+        Suite("build", maven("package -DskipTests"), after=()),
+        # The tests start the program hundreds of times. A class archive saves most of the CPU time of a start.
+        Suite("archive", f'ETCD_AWS_JAVA_HOME="$JAVA_25" JVM_JAR="$PWD/target/etcd-aws.jar" {ARCHIVE}', after=("tools", "build")),
+    ]
+    needed = {name for suite in suites for name in suite.after}
+    return [step for step in steps if step.name in needed or "archive" in needed]
+
+
+def java(name: str, features: str, classes: str, tools: Tools = Tools.INTEGRATION, needs_root: bool = False) -> Suite:
+    return Suite(name, integration_classes(classes), tuple(features.split()), tools, needs_root)
+
+
+def python(name: str, features: str, jobs: str, tools: Tools = Tools.COMMIT, needs_root: bool = False) -> Suite:
+    return Suite(name, python_tests(jobs), tuple(features.split()), tools, needs_root)
+
+
+def machines(name: str, features: str, jobs: str) -> Suite:
+    return python(name, features, jobs, Tools.DEPLOY, needs_root=True)
+
+
+def slow_unit_tests(name: str, features: str, classes: str) -> Suite:
+    # These run long enough to benefit from the C2 compiler.
+    options = f"-Dgroups='slow & !root' -Dtest='{classes}' -Dsurefire.java.options="
+    return Suite(name, unit_tests(options), tuple(features.split()), after=("build",))
+
+
+ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive"
+DEMONSTRATION = """JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE="$SCRATCH/demo.archive" scripts/etcd-aws --launcher-archive
+    ETCD_35="" PATH="$ETCD_36/bin:$PATH" JVM_OPTIONS="-XX:SharedArchiveFile=$SCRATCH/demo.archive -XX:TieredStopAtLevel=1" \\
+        scripts/demo --jar target/etcd-aws.jar"""
+
+# These need no root.
+COMMIT = [
+    # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
+    Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("-Dit.groups=capability")),
+    Suite("analysis", maven("-Panalysis test-compile"), after=()),
+    Suite("unit", unit_tests(), after=("build",)),
+    Suite("templates", python_tests("templates larger_losses quickstart_template released_stacks what_outlives stack_formats runner HelpTest UnitsTest DocumentationTest"), ("deploy",), after=("tools",)),
+    Suite("lint", "scripts/lab/tools/lint", after=("tools",)),
+]
+
+ALL = [
+    java("rebuild", "membership", "RebuildIT DamageIT RolledBackVolumeIT WhoseDataIT"),
+    java("compare", "membership backup", "CompareIT ConfirmedSnapshotIT EtcdCalibrationIT"),
+    java("periodic", "membership", "PeriodicIT LifecycleIT HandWorkIT OverruledTagIT EtcdsOwnOptionsIT JoinIT"),
+    java("faults", "membership", "BadDiskIT FailureIT FaultIT HandOverIT", needs_root=True),
+    java("restore", "backup", "BadDayRestoreIT RestoreAdviceIT RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
+    java("recording", "backup", "ContinuousBackupIT ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
+    java("snapshots", "backup", "BackupAnywhereIT BackupConfigurationsIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),
+    java("undo", "backup", "KubernetesIT NamespaceIT UndoIT", Tools.DEPLOY),
+    java("upgrades", "maintenance membership", "DiskSpaceIT MixedReleasesIT UpgradeIT"),
+    java("status", "health node", "AdviceIT DoctorIT StatusIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
+    java("first-hour", "sandbox", "FirstHourIT SandboxIT"),
+    machines("machines-service", "node membership", "periodic_service periodic_faults periodic_template dry_run"),
+    machines("machines-upgrade", "node maintenance", "runbooks_upgrade upgrade_nodes takeover"),
+    machines("machines-runbooks", "node backup", "runbooks_restore runbooks_rotation new_stack"),
+    machines("machines-boot", "node deploy", "cloud_init image"),
+    machines("machines-proxy", "proxy", "proxy_machines proxy_check"),
+    slow_unit_tests("simulator", "membership backup maintenance", "io/etcdaws/simulation/**/*Test"),
+    slow_unit_tests("slow-unit", "membership backup maintenance health node", "**/*Test,!io/etcdaws/simulation/**/*"),
+    python("node-scripts", "node", "released_node node_formats setup old_commands reports package", Tools.INTEGRATION, needs_root=True),
+    python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check policies lint", Tools.INTEGRATION),
+    python("permissions", "deploy membership backup", "permissions", Tools.INTEGRATION),
+    python("page", "health sandbox", "page monitoring sandbox", Tools.INTEGRATION),
+    Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),
+    Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("build",)),
+    *COMMIT,
+]
