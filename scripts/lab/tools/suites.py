@@ -57,7 +57,7 @@ COMMIT = [
     Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("-Dit.groups=capability")),
     Suite("analysis", maven("-Panalysis test-compile"), after=()),
     Suite("unit", unit_tests(), after=("build",)),
-    Suite("templates", python_tests("templates larger_losses quickstart_template released_stacks what_outlives stack_formats runner HelpTest UnitsTest DocumentationTest"), ("deploy",), after=("tools",)),
+    Suite("templates", python_tests("templates larger_losses quickstart_template released_stacks what_outlives stack_formats runner suites HelpTest UnitsTest DocumentationTest"), ("deploy",), after=("tools",)),
     Suite("lint", "scripts/lab/tools/lint", after=("tools",)),
 ]
 

@@ -1,0 +1,153 @@
+"""Runs a copy of scripts/test on a few small suites, and checks that the real suites leave no test out."""
+
+import re
+import shutil
+import signal
+import subprocess
+import unittest
+from pathlib import Path
+
+from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
+from tools.suites import ALL, COMMIT
+
+SUITES = """from tools.suite import Suite
+def preparation(suites): return [Suite("build", "./build", after=())]
+def suite(name, *features): return Suite(name, f"echo {name} >>ran; ./{name}", features, after=("build",))
+COMMIT = [suite("fast")]
+ALL = [suite("restore", "backup"), suite("undo", "backup"), suite("join", "membership"), *COMMIT]
+"""
+PYTHON_TESTS = """import unittest
+class SmallTest(unittest.TestCase):
+    def test_passes(self): pass
+    def test_fails(self): self.assertEqual("wanted", "found")
+    @unittest.skip("no tool")
+    def test_skips(self): pass
+"""
+# The important lines of a real run.
+MAVEN_FAILURE = """[ERROR] Tests run: 1, Failures: 0, Errors: 1, Skipped: 0, Time elapsed: 241.9 s <<< FAILURE! -- in io.etcdaws.it.membership.CompareIT
+[ERROR] io.etcdaws.it.membership.CompareIT.theDrillFindsAWrongValue(Etcd)[2] -- Time elapsed: 241.9 s <<< ERROR!
+\tat java.base/java.lang.reflect.Method.invoke(Method.java:569)
+[INFO] Results:
+[ERROR] Errors:\x20
+[ERROR]   CompareIT.theDrillFindsAWrongValue:176 » ConditionTimeout Condition with alias 'the wrong value' didn't complete
+[INFO]\x20
+[ERROR] Tests run: 19, Failures: 0, Errors: 1, Skipped: 0
+[ERROR] Failed to execute goal org.apache.maven.plugins:maven-failsafe-plugin:3.5.4:verify (default-cli) on project etcd-aws:
+"""
+
+
+class RunTest(DirectoryTest):
+    def setUp(self):
+        super().setUp()
+        self.tools = self.directory / "scripts/lab/tools"
+        shutil.copytree(SCRIPTS / "lab/tools", self.tools)
+        self.command = write(self.directory / "scripts/developer/test", (SCRIPTS / "test").read_text(), 0o755)
+        write(self.tools / "suites.py", SUITES)
+        write(self.tools / "setup", "#!/bin/sh\n", 0o755)
+        write(self.directory / "small.py", PYTHON_TESTS)
+        for name in ("build", "fast", "restore", "undo", "join"):
+            self.stub(name, "")
+
+    def ran(self, *options, code=0):
+        """The suites that this run has started. Its output is in self.said."""
+        ran = write(self.directory / "ran", "")
+        self.said = run(self.command, *options, code=code)
+        return sorted(ran.read_text().split())
+
+    def commit(self):
+        run("sh", "-ec", "cd $0; git init -q; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m one", self.directory)
+        return run("git", "-C", self.directory, "rev-parse", "--short", "HEAD").strip()
+
+    def test_aPassingRunPrintsTheTotalsAndNotTheLog(self):
+        self.stub("fast", "seq 1000; python3 -m unittest small.SmallTest.test_passes; echo '[INFO] Tests run: 1233, Failures: 0, Errors: 0, Skipped: 0'")
+        self.assertEqual(["fast"], self.ran())
+        self.assertRegex(self.said, r"\ATesting .*\n.* 1/2  build +passed.*\n.* 2/2  fast +passed in +0:\d\d, 1,234 tests\nPassed in 0:\d\d\.\n\Z")
+
+    def test_theRunOfACommitNeitherKeepsNorLeavesAResult(self):
+        self.ran()
+        self.assertIn("fast", self.ran("--continue"))
+        self.assertEqual(["fast"], self.ran())
+
+    def test_aFailingRunEndsWithTheAssertionAndThePathOfTheLog(self):
+        self.stub("undo", "python3 -m unittest small.SmallTest.test_fails; code=$?; seq 1000; exit $code")
+        self.assertEqual(["fast", "join", "restore", "undo"], self.ran("--all", code=1))
+        self.assertRegex(self.said, r"'wanted' != 'found'\n(.*\n){,3}  To repeat: scripts/test --suite undo\n  Log: .*\n\Z")
+        self.assertIn("\n1000\n", Path(self.said.split()[-1]).read_text())
+
+    def test_aFailureOfMavenNamesTheCommandThatRepeatsOnlyThatTest(self):
+        self.stub("fast", f"cat {write(self.directory / 'maven', MAVEN_FAILURE)}; exit 1")
+        self.ran(code=1)
+        self.assertIn("'the wrong value' didn't complete\n  To repeat: scripts/test --only 'CompareIT#theDrillFindsAWrongValue'\n", self.said)
+
+    def test_aSkippedTestFailsItsSuite(self):
+        for skip in ("python3 -m unittest -v small.SmallTest.test_skips", "echo '[WARNING] Tests run: 9, Failures: 0, Errors: 0, Skipped: 1'"):
+            self.stub("fast", skip)
+            self.ran(code=1)
+            self.assertIn("A skipped test counts as failed", self.said)
+
+    def test_noSuiteRunsAfterAFailedBuild(self):
+        self.stub("build", "echo the cause; exit 1")
+        self.assertEqual([], self.ran("--all", code=1))
+        self.assertRegex(self.said, r"(?s)Without a result: restore, undo, join, fast\n.*build FAILED:\n  the cause\n")
+
+    def test_aNameSelectsASuiteOrTheSuitesOfAFeature(self):
+        self.assertEqual(["fast", "restore", "undo"], self.ran("--suite", "backup", "fast"))
+        self.assertEqual([], self.ran("--suite", "backup", "backups", code=2))
+        self.assertIn("there is no suite or feature 'backups'", self.said)
+
+    def test_continuingKeepsOnlyWhatHasPassedSinceTheLastFullRunAndNamesItsCommit(self):
+        self.ran("--all")
+        first = self.commit()
+        self.stub("undo", "exit 1")
+        self.ran("--all", code=1)
+        self.stub("join", "exit 1")
+        self.ran("--suite", "join", code=1)
+        self.commit()
+        for name in ("undo", "join"):
+            self.stub(name, "")
+        self.assertEqual(["join", "undo"], self.ran("--continue"))
+        self.assertEqual([("restore", first), ("fast", first)], re.findall(r"kept +(\S+) .* on commit (\S+)\n", self.said))
+        self.assertEqual([], self.ran("--continue"))
+
+    def test_aSignalEndsEveryProcessAndTheRunCanContinue(self):
+        self.ran("--all")
+        with (self.tools / "processes.py").open("a") as file:
+            file.write("GRACE_SECONDS = 2\n")
+        # One process leaves its session and its parent, one is frozen, and one ignores the signal.
+        self.stub("build", """(setsid sleep 600 & echo $! >>started)
+            sleep 600 & kill -STOP $!; echo $! >>started
+            trap '' TERM; sleep 600 & echo $! >>started; wait""")
+        started = write(self.directory / "started", "")
+        with subprocess.Popen([self.command, "--all"], stdout=subprocess.PIPE, text=True) as process:
+            wait_until(lambda: len(started.read_text().split()) == 3, "the processes run", pause=0.05)
+            process.send_signal(signal.SIGTERM)
+            self.assertIn("scripts/test --continue", process.communicate(timeout=60)[0])
+        self.assertEqual(143, process.returncode)
+        self.assertEqual([], [number for number in started.read_text().split() if Path("/proc", number).exists()])
+        self.stub("build", "")
+        self.assertEqual(["fast", "join", "restore", "undo"], self.ran("--continue"))
+
+    def test_allThatIsMissingIsNamedBeforeAnythingStarts(self):
+        shutil.copy(SCRIPTS / "lab/tools/setup", self.tools)
+        write(self.directory / "scripts/deploy", "")
+        programs = self.directory / "bin"
+        programs.mkdir()
+        for name in ("apt-get", "bash", "cat", "dirname", "grep", "readlink", "realpath", "sed"):
+            (programs / name).symlink_to(shutil.which(name))
+        said = run(self.command, code=1, PATH=str(programs), JAVA_HOME=str(programs))
+        self.assertRegex(said, r"a JDK is missing.*apt-get install openjdk.*\n.*Maven is missing.*apt-get install maven\n")
+        self.assertFalse((self.directory / "target").exists())
+
+
+class TableTest(unittest.TestCase):
+    def test_eachClassOfIntegrationTestsIsInOneSuite(self):
+        named = [name for suite in ALL for name in re.findall(r"\w+[a-z]IT\b", suite.command)]
+        self.assertCountEqual([file.stem for file in (ROOT / "src/test/java").rglob("*IT.java")], named)
+
+    def test_eachFileOfTestsInPythonIsInOneSuite(self):
+        jobs = re.findall(r"(?m)^\w+", run(SCRIPTS / "lab/test-deploy", "--list"))
+        names = [name for suite in ALL for name in suite.command.partition("/test-deploy ")[2].split()]
+        self.assertCountEqual(jobs, [job for job in jobs for name in names if job == name or job.startswith(f"{name}_")])
+
+    def test_theSuitesOfACommitNeedNoRoot(self):
+        self.assertEqual([], [suite.name for suite in COMMIT if suite.needs_root])
