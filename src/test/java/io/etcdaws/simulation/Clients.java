@@ -35,14 +35,13 @@ public final class Clients {
     }
 
     /** Puts one key, so that there is always a new revision, and sometimes deletes another with it. */
-    void write(SimulatedEtcd via) {
-
+    public CompletionStage<Void> write(SimulatedEtcd via) {
         Map<String, String> values = new TreeMap<>();
         if (random.nextInt(3) == 0) {
             values.put("/app/" + random.nextInt(KEYS), "");
         }
         values.put("/app/" + random.nextInt(KEYS), "value " + writes.size());
-        write(via, values);
+        return write(via, values);
     }
 
     /** The program is a client, too. */

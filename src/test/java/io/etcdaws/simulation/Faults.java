@@ -167,6 +167,10 @@ final class Faults {
                     RELOAD,
                     FRAGMENT,
                     SLOW_DISK -> new JobFaults(world).apply(step, machine);
+            case LOSE_NEWEST_SNAPSHOT -> world.store.loseNewestSnapshot();
+            case WRITE_BETWEEN_SAMPLES -> machine.writesBetweenSamples = true;
+            case RECOVER_BEFORE_TAG -> machine.recoveryBeforeTag = millis;
+            case ASK_JUST_BEFORE_SNAPSHOT -> world.moments.askJustBeforeSnapshot();
             case LOSE_ALL -> machines.forEach(aws::terminate);
             case REPLACE_GROUP -> {
                 aws.tag = Optional.empty();

@@ -564,6 +564,9 @@ public final class Simulation implements EtcdModel.Watcher {
     @Override
     public void elected(SimulatedEtcd leader) {
         note(leader.machine.id.value(), "its etcd leads in term " + leader.disk.term);
+        if (transcript != null && etcd.processesOf(leader.self()).count() > 1) {
+            note("world", "a copy of the new leader runs");
+        }
         each(invariant -> invariant.elected(leader));
     }
 

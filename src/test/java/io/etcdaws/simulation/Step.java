@@ -205,7 +205,18 @@ public record Step(long at, Kind kind, int who, int amount) {
         ROLL_BACK_NEEDED_DISK,
 
         /** The group is deleted with its instances and its tag, and created again. Only a group that begins with a backup gets this. */
-        REPLACE_GROUP
+        REPLACE_GROUP,
+
+        // Only kept schedules get these. A seed reaches their situations by rare luck.
+
+        /** The store loses the data of its newest snapshot, and keeps the description. */
+        LOSE_NEWEST_SNAPSHOT,
+        /** A client writes when the program, after its next snapshot, first asks another member for its revision. */
+        WRITE_BETWEEN_SAMPLES,
+        /** The next restore on the machine waits that many seconds before AWS gets its tag. Meanwhile, all members that hang recover. */
+        RECOVER_BEFORE_TAG,
+        /** An operator asks for a time just before a write, which a snapshot has read less than two seconds later. */
+        ASK_JUST_BEFORE_SNAPSHOT
     }
 
     @Override

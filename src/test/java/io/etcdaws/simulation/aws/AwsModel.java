@@ -197,7 +197,9 @@ public final class AwsModel {
 
     /** AWS refuses to detach an instance that it is terminating. */
     public void detach(SimulatedInstance machine) {
-        if (machine.inGroup && !machine.isLeaving()) {
+        if (machine.isLeaving()) {
+            world.note("world", "AWS refuses to detach " + machine);
+        } else if (machine.inGroup) {
             machine.inGroup = false;
             changed();
         }

@@ -145,6 +145,12 @@ public final class SimulatedInstance {
     /** Whether its disk has no room for a copy of the database. */
     public boolean shortOfRoom;
 
+    /** See {@code Step.Kind#WRITE_BETWEEN_SAMPLES}. */
+    public boolean writesBetweenSamples;
+
+    /** In milliseconds, see {@code Step.Kind#RECOVER_BEFORE_TAG}. */
+    public long recoveryBeforeTag;
+
     /** Since when its disk is slow, in milliseconds. */
     public long slowSince = Long.MAX_VALUE;
 

@@ -3,6 +3,7 @@ package io.etcdaws.simulation.aws;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.checker.StoredDates;
 import io.etcdaws.simulation.program.Program;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.io.ByteArrayInputStream;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -82,14 +84,28 @@ public final class StoreModel {
 
     public void lose(int number) {
         if (!files.isEmpty()) {
-            String name = List.copyOf(files.keySet()).get(number % files.size());
-            world.note("store", "loses " + name);
-            lostAt = world.time.now();
-            if (name.endsWith(".db.gz")) {
-                orphans.add(name.replace(".db.gz", ".json"));
-            }
-            files.remove(name);
+            lose(List.copyOf(files.keySet()).get(number % files.size()));
         }
+    }
+
+    public void loseNewestSnapshot() {
+        files.keySet().stream()
+                .filter(it -> it.endsWith(".db.gz"))
+                .max(Comparator.comparing(it -> it.substring(it.lastIndexOf('/'))))
+                .ifPresent(this::lose);
+    }
+
+    private void lose(String name) {
+        world.note("store", "loses " + name);
+        lostAt = world.time.now();
+        if (name.endsWith(".db.gz")) {
+            String description = name.replace(".db.gz", ".json");
+            orphans.add(description);
+            if (StoredDates.of(world).sharesRevision(description)) {
+                world.note("store", "has another snapshot of that revision");
+            }
+        }
+        files.remove(name);
     }
 
     public SnapshotStore portOf(Program program) {

@@ -60,6 +60,7 @@ public final class MomentsAreExact extends Invariant {
     private final RandomGenerator random;
     private final Map<ClusterId, Answer> planned = new HashMap<>();
     private long nextQuestion;
+    private Optional<Instant> wanted = Optional.empty();
     private Optional<Instant> recordedSince = Optional.empty();
 
     public MomentsAreExact(Simulation world) {
@@ -83,8 +84,24 @@ public final class MomentsAreExact extends Invariant {
                 : Moment.at(world.time.instant().minusMillis(from.nextLong(since + 1)));
     }
 
+    /** See {@code Step.Kind#ASK_JUST_BEFORE_SNAPSHOT}. The question comes with the next round. */
+    public void askJustBeforeSnapshot() {
+        StoredDates stored = StoredDates.of(world);
+        wanted = history.acknowledged()
+                .filter(write -> stored.regularSnapshots(write.cluster())
+                        .anyMatch(it -> it.revision() == write.revision()
+                                && it.at().isBefore(write.at().plusSeconds(2))))
+                .map(write -> write.at().minusMillis(500))
+                .min(Instant::compareTo);
+    }
+
     @Override
     public void observed(Program program, Observation seen) {
+        if (wanted.isPresent() && program.isPeriodic()) {
+            world.note("checker", "a snapshot has a write from just after " + wanted.get());
+            new DryRun(world, program.machine, seen, Moment.at(wanted.get())).start();
+            wanted = Optional.empty();
+        }
         if (!world.plan.has(Plan.Option.RECORDING) || world.time.now() < nextQuestion || !program.isPeriodic()) {
             return;
         }

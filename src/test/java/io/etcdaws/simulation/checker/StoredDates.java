@@ -55,6 +55,23 @@ public record StoredDates(Map<String, byte[]> files) {
         return description.substring(description.indexOf('/') + 1).replace(".json", "");
     }
 
+    /** Whether another snapshot has the revision of the one that a file describes. */
+    public boolean sharesRevision(String description) {
+        byte[] own = files.get(description);
+        return own != null
+                && files.entrySet().stream()
+                        .filter(it ->
+                                it.getKey().endsWith(".json") && !it.getKey().equals(description))
+                        .anyMatch(it -> revisionIn(it.getValue()) == revisionIn(own));
+    }
+
+    private static long revisionIn(byte[] description) {
+        return JsonParser.parseString(new String(description, StandardCharsets.UTF_8))
+                .getAsJsonObject()
+                .get("revision")
+                .getAsLong();
+    }
+
     boolean isSavedBy(String description, MemberId member) {
         byte[] text = files.get(description);
         return text != null

@@ -44,6 +44,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         byte[] data = world.store.files.get(file.replace(".json", ".db.gz"));
         if (file.endsWith(".json") && data != null && hasWrongValues(data)) {
             wrong.add(file);
+            world.note("checker", "snapshot " + StoredDates.idOf(file) + " has wrong values");
             if (world.steadiness.ofCluster() > SOON
                     && world.steadiness.ofStore() > SOON
                     && hasRightMajority(file, any -> true)
@@ -121,6 +122,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         if (!StoredDates.of(world).isSuspect(snapshot)) {
             throw violated("snapshot " + snapshot + " has wrong values, and is not marked as suspect");
         }
+        world.note("checker", "snapshot " + snapshot + " must be marked as suspect, and is");
     }
 
     boolean wasExposedBefore(String snapshot, long moment) {

@@ -2,6 +2,7 @@ package io.etcdaws.simulation.program;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Endpoint;
@@ -43,10 +44,17 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     private static final String LOG_WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket";
 
     private final RandomGenerator random;
+    private boolean writesAtNextSample;
 
     MaintenancePort(Simulation world, Program program) {
         super(world, program);
         this.random = new SplittableRandom(world.plan.seed() + program.startedAt);
+    }
+
+    @Override
+    public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
+        world.note(program.machine.id.value(), "probes " + peer.address() + " outside a round");
+        return super.probe(peer, deadline);
     }
 
     @Override
@@ -58,6 +66,8 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     @Override
     public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
         Instant asked = wallClock();
+        writesAtNextSample = program.machine.writesBetweenSamples;
+        program.machine.writesBetweenSamples = false;
         return read(
                         via,
                         member -> Map.entry(
@@ -113,6 +123,13 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
 
     @Override
     public CompletionStage<MemberStatus> status(Endpoint of) {
+        SimulatedEtcd own = program.machine.etcd;
+        if (writesAtNextSample && own != null && !of.address().equals(own.address())) {
+            writesAtNextSample = false;
+            world.note(program.machine.id.value(), "a client writes between two samples of its revision");
+            return ask(of, any -> world.clients.write(own).toCompletableFuture())
+                    .thenCompose(written -> status(of));
+        }
         return read(
                 of,
                 member -> new MemberStatus(

@@ -283,9 +283,26 @@ public final class RestoreRun extends SimulatedPorts {
     @Override
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
         if (tag.restore().isPresent() && !seen.tag().equals(Optional.of(tag))) {
+            letHungMembersRecover();
             machine.unfinished = Optional.of(intent);
             taggedAt = world.time.now();
         }
         super.writeTag(tag, seen);
+        world.note("restore", "has set the tag, which names " + (tag.restore().isPresent() ? "a" : "no") + " restore");
+    }
+
+    private void letHungMembersRecover() {
+        long millis = machine.recoveryBeforeTag;
+        if (millis > 0) {
+            machine.recoveryBeforeTag = 0;
+            world.note("world", "the hung members recover before the tag");
+            world.time.after(
+                    0,
+                    () -> world.etcd.processes().stream()
+                            .filter(it -> it.frozen)
+                            .toList()
+                            .forEach(world::thaw));
+            pass(millis);
+        }
     }
 }
