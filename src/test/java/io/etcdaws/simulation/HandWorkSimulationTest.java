@@ -1,18 +1,13 @@
 package io.etcdaws.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
-import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,10 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @ExtendWith(QuietLog.class)
 final class HandWorkSimulationTest {
-
-    @AutoClose
-    private final VirtualActors actors = new VirtualActors();
-
     @ParameterizedTest
     @CsvSource({
         "TERMINATE, members are now",
@@ -66,8 +57,7 @@ final class HandWorkSimulationTest {
         List<Step> steps = new ArrayList<>(List.of(faults));
         steps.add(new Step(60_000, Kind.PAUSE_GROUP, 0, 75));
         Plan plan = new Plan(64_000_001, 3, EtcdModel.Version.V3_5, Set.of(Plan.Option.HOOKS), steps, 420_000);
-        StringJoiner lines = new StringJoiner("\n");
-        assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add));
-        return lines.toString().split("PAUSE_GROUP", 2)[1].split("operator +resumes", 2);
+        List<String> lines = new KeptSchedule(plan).assertAlwaysReaches(1, "PAUSE_GROUP", "operator +resumes");
+        return String.join("\n", lines).split("PAUSE_GROUP", 2)[1].split("operator +resumes", 2);
     }
 }

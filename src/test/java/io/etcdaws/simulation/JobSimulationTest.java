@@ -1,18 +1,9 @@
 package io.etcdaws.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
-import io.etcdaws.simulation.time.VirtualActors;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
-import java.util.regex.Pattern;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each fault of the jobs makes them do what it is there for. */
 @ExtendWith(QuietLog.class)
 final class JobSimulationTest {
-    @AutoClose
-    private final VirtualActors actors = new VirtualActors();
-
     @ParameterizedTest
     @CsvSource({
         "RELOAD, 1, has .*drilled",
@@ -56,27 +44,8 @@ final class JobSimulationTest {
         assertTells("has .*T000240Z.json", new Step(50_000, Kind.STORE_HANGS, 0, 39));
     }
 
-    @Test
-    void theSameSeedGivesTheSameTranscriptAndLeavesNoFiber() {
-        LongStream.iterate(1, seed -> seed + 1)
-                .mapToObj(seed -> Plan.of(seed, 3, 5))
-                .filter(plan -> plan.has(Plan.Option.RECORDING))
-                .limit(10)
-                .forEach(plan -> {
-                    assertEquals(transcript(plan), transcript(plan));
-                    assertEquals(0, actors.fibers.count());
-                });
-    }
-
-    private void assertTells(String expected, Step... steps) {
-        String told = transcript(
-                new Plan(1, 3, EtcdModel.Version.V3_5, Set.of(Plan.Option.RECORDING), List.of(steps), 200_000));
-        assertTrue(Pattern.compile(expected).matcher(told).find(), told);
-    }
-
-    private String transcript(Plan plan) {
-        StringJoiner lines = new StringJoiner("\n");
-        assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add), lines::toString);
-        return lines.toString();
+    private static void assertTells(String expected, Step... steps) {
+        new KeptSchedule(new Plan(1, 3, EtcdModel.Version.V3_5, Set.of(Plan.Option.RECORDING), List.of(steps), 200_000))
+                .assertAlwaysReaches(1, expected);
     }
 }

@@ -1,18 +1,10 @@
 package io.etcdaws.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
-import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.etcd.EtcdModel;
-import io.etcdaws.simulation.time.VirtualActors;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -20,9 +12,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 final class LifecycleSimulationTest {
     private static final long FORMED = 40_000;
-
-    @AutoClose
-    private final VirtualActors actors = new VirtualActors();
 
     @Test
     void twoSpotInstancesWithBothNoticesLeave() {
@@ -85,17 +74,11 @@ final class LifecycleSimulationTest {
         return new Step(FORMED, kind, 0, amount);
     }
 
-    private void assertShows(String event, List<Option> options, Step... steps) {
+    private static void assertShows(String event, List<Option> options, Step... steps) {
         EnumSet<Option> chosen = EnumSet.noneOf(Option.class);
         chosen.addAll(options);
-        for (long seed = 1; seed <= 5; seed++) {
-            Plan plan = new Plan(seed, 3, EtcdModel.Version.V3_5, chosen, List.of(steps), 260_000);
-            List<String> told = new ArrayList<>();
-            Optional<Violation> violation = Simulation.explain(plan, actors, told::add);
-            String transcript = String.join("\n", told);
-            assertEquals(Optional.empty(), violation, transcript);
-            assertTrue(transcript.contains(event), transcript);
-            assertTrue(plan.has(Kind.SHUT_DOWN) || transcript.contains("world       converged"), transcript);
-        }
+        Plan plan = new Plan(1, 3, EtcdModel.Version.V3_5, chosen, List.of(steps), 260_000);
+        new KeptSchedule(plan)
+                .assertAlwaysReaches(5, event, plan.has(Kind.SHUT_DOWN) ? "all faults stop" : "world +converged");
     }
 }

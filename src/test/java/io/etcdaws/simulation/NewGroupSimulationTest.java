@@ -1,17 +1,15 @@
 package io.etcdaws.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.etcd.EtcdModel;
-import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,7 +38,6 @@ final class NewGroupSimulationTest {
     REPLACE_GROUP | has a backup of its own. To restore that, run: etcd-aws snapshot restore latest
     """)
     void aLaterLossNeverGoesBackToTheSource(Step.Kind loss, String reason) {
-        List<String> lines = new ArrayList<>();
         Plan plan = new Plan(
                 1,
                 3,
@@ -48,10 +45,7 @@ final class NewGroupSimulationTest {
                 Set.of(Plan.Option.HOOKS, Plan.Option.RECORDING, Plan.Option.RESTORE_FROM),
                 List.of(new Step(90_000, loss, 0, 1)),
                 95_000);
-        try (VirtualActors actors = new VirtualActors()) {
-            assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add));
-        }
-        assertTrue(lines.stream().anyMatch(it -> it.contains(reason)), () -> String.join("\n", lines));
+        List<String> lines = new KeptSchedule(plan).assertAlwaysReaches(1, Pattern.quote(reason));
         assertEquals(
                 List.of(), lines.stream().filter(it -> it.contains("EXCUSED")).toList());
     }

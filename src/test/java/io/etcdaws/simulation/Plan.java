@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -201,6 +202,17 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
 
     Plan with(int someNodes, List<Step> someSteps) {
         return new Plan(seed, someNodes, version, options, someSteps, quietAt);
+    }
+
+    /** The Java expression that keeps this plan as a {@link KeptSchedule}. */
+    String asSource() {
+        StringBuilder source = new StringBuilder(String.format(
+                Locale.ROOT, "KeptSchedule.of(%dL, %d, Version.%s, %d", seed, nodes, version.name(), quietAt));
+        options.forEach(option -> source.append(", Option.").append(option));
+        source.append(')');
+        steps.forEach(step -> source.append(String.format(
+                Locale.ROOT, "%n        .at(%d, Kind.%s, %d, %d)", step.at(), step.kind(), step.who(), step.amount())));
+        return source.toString();
     }
 
     String describe() {

@@ -4,15 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
-import io.etcdaws.simulation.time.VirtualActors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,9 +28,6 @@ final class RebuildSimulationTest {
             Kind.MOVE_DATA_AWAY,
             Kind.SPOIL_DURING_REPLACEMENT,
             Kind.CORRUPT_ALARM);
-
-    @AutoClose
-    private final VirtualActors actors = new VirtualActors();
 
     /** {@link Kind} explains the amounts. */
     @ParameterizedTest
@@ -79,11 +73,11 @@ final class RebuildSimulationTest {
     /** One-shot runs have not tagged the group, and the two new nodes are a majority. */
     @Test
     void newNodesFormNoClusterBesideTheOnlyDataIfThatIsDamaged() {
-        List<Step> steps = List.of(new Step(90_000, Kind.DAMAGE, 0, 1), new Step(115_000, Kind.SCALE_OUT, 0, 1));
-        for (long seed = 1; seed <= 5; seed++) {
-            Plan plan = new Plan(seed, 1, EtcdModel.Version.V3_5, Set.of(Plan.Option.ONE_SHOT), steps, 120_000);
-            assertEquals(Optional.empty(), Simulation.run(plan, actors));
-        }
+        KeptSchedule.of(1, 1, EtcdModel.Version.V3_5, 120_000, Plan.Option.ONE_SHOT)
+                .at(90_000, Kind.DAMAGE, 0, 1)
+                .at(115_000, Kind.SCALE_OUT, 0, 1)
+                .assertAlwaysReaches(
+                        5, "damages the data", "tagged the group", "decided to wait for a member of cluster");
     }
 
     @Test
@@ -107,10 +101,9 @@ final class RebuildSimulationTest {
         return new Plan(plan.seed(), plan.nodes(), plan.version(), plan.options(), steps, 120_000);
     }
 
-    private long countSetAside(long seed, int nodes, Step... steps) {
+    private static long countSetAside(long seed, int nodes, Step... steps) {
         Plan plan = new Plan(seed, nodes, EtcdModel.Version.V3_5, Set.of(Plan.Option.HOOKS), List.of(steps), 400_000);
-        List<String> lines = new ArrayList<>();
-        assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add));
+        List<String> lines = new KeptSchedule(plan).assertAlwaysReaches(1, "world +" + steps[0].kind());
         // If the quorum is lost, the operator restores, and that sets the data of all nodes aside.
         return lines.stream()
                 .takeWhile(line -> !line.contains("restores a snapshot on"))

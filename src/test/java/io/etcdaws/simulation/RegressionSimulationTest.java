@@ -1,0 +1,560 @@
+package io.etcdaws.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The schedules that are kept for fixed bugs. See "When a seed fails" in docs/simulator.md. */
+@ExtendWith(QuietLog.class)
+final class RegressionSimulationTest {
+    // Membership and shutdowns.
+
+    @Test
+    void aNodeRemembersAfterAReloadThatItHasSeenACluster() {
+        KeptSchedule.of(1, 2, Version.V3_5, 80_000)
+                .at(5_000, Kind.TAG_REFUSED, 0, 150)
+                .at(30_000, Kind.LOSE_DISK, 1, 1)
+                .at(50_000, Kind.TERMINATE, 0, 1)
+                .at(50_001, Kind.SCALE_IN, 0, 1)
+                .at(52_000, Kind.RELOAD, 0, 1)
+                .assertReaches("RELOAD", "i-00000002 +saw .* decided to wait for a member of cluster");
+    }
+
+    @Test
+    void aFounderThatLostItsDataDoesNotElectAMemberThatMissedItsStart() {
+        KeptSchedule.of(916231858166585487L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
+                .at(11_666, Kind.PAUSE, 2, 11)
+                .at(18_282, Kind.STOP, 0, 30)
+                .at(35_575, Kind.GIVE_UP, 0, 24)
+                .assertReaches(
+                        "its etcd leads",
+                        "i-00000001 +ends: STOPPED",
+                        "i-00000003 +its etcd serves",
+                        "GIVE_UP",
+                        "i-00000001 +etcd starts as",
+                        "i-00000003 +saw .* decided to wait for the cluster to regain quorum");
+    }
+
+    @Test
+    void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
+        KeptSchedule.of(5480132761104921085L, 5, Version.V3_5_OLD, 65_000, Option.JOIN_AS_VOTER, Option.DNS_NAMES)
+                .at(1_307, Kind.SHUT_DOWN, 2, 30)
+                .assertReaches("etcd would ask .* for the members, but the etcd there belongs to another cluster");
+    }
+
+    @Test
+    void theOnlyNodeKeepsItsDataIfItIsTerminatedWithAFullDisk() {
+        KeptSchedule.of(1, 1, Version.V3_5, 180_000, Option.HOOKS)
+                .at(30_000, Kind.FULL_DISK, 0, 150)
+                .at(31_000, Kind.RETIRE, 0, 1)
+                .assertReaches(
+                        "the file cannot be written",
+                        "decided to extend the terminate hook and wait for more healthy voters",
+                        "sends: promote i-00000002",
+                        "i-00000001 +ends: SHUTTING_DOWN");
+    }
+
+    @Test
+    void theOnlyNodeExtendsItsHookWhileItsRoundsFail() {
+        KeptSchedule.of(1, 1, Version.V3_5, 180_000, Option.HOOKS)
+                .at(30_000, Kind.READDRESS, 0, 1)
+                .at(30_001, Kind.FULL_DISK, 0, 150)
+                .at(30_002, Kind.RETIRE, 0, 1)
+                .assertReaches(
+                        "RETIRE",
+                        "cannot write the peers file",
+                        "all faults stop",
+                        "saw .*i-00000001 Terminating:Wait");
+    }
+
+    @Test
+    void theOnlyNodeSavesAllWritesIfItIsInterruptedDuringAShutdown() {
+        KeptSchedule.of(1, 1, Version.V3_5, 60_000, Option.HOOKS, Option.SNAPSHOTS)
+                .at(30_000, Kind.STORE_REFUSES, 0, 5)
+                .at(31_000, Kind.SHUT_DOWN, 0, 27)
+                .at(31_001, Kind.INTERRUPT, 0, 1)
+                .assertReaches(
+                        "SHUT_DOWN",
+                        "INTERRUPT",
+                        "saved the last snapshot",
+                        "ends etcd",
+                        "i-00000001 +ends: SHUTTING_DOWN");
+    }
+
+    @Test
+    void aNodeThatRebootsInTheShutdownOfAnUntaggedClusterSavesALastSnapshot() {
+        KeptSchedule.of(2, 1, Version.V3_5, 180_000, Option.HOOKS, Option.SNAPSHOTS)
+                .at(5_000, Kind.TAG_REFUSED, 0, 150)
+                .at(60_000, Kind.SHUT_DOWN, 0, 100)
+                .at(60_001, Kind.READDRESS, 0, 1)
+                .assertReaches(
+                        "TAG_REFUSED", "READDRESS", "its last snapshot is not saved yet", "saved the last snapshot");
+    }
+
+    @Test
+    void aShutdownIntoTheWarmPoolStopsEtcd() {
+        KeptSchedule.of(
+                        -3345910788356251729L,
+                        4,
+                        Version.V3_5,
+                        120_000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(16_972, Kind.CRASH_AT_STORE, 1, 20)
+                .at(43_372, Kind.SHUT_DOWN, 2, 28)
+                .assertReaches(
+                        "SHUT_DOWN",
+                        "i-00000001 +ends etcd",
+                        "i-00000001 +the last snapshot has all writes",
+                        "i-00000001 +ends: STOPPED");
+    }
+
+    @Test
+    void aShutdownWaitsForTheGroupsDataWhileOnlyASecondClusterServes() {
+        KeptSchedule.of(
+                        -568793350353851987L,
+                        3,
+                        Version.V3_5_OLD,
+                        120_000,
+                        Option.HOOKS,
+                        Option.DRAINING,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(21_806, Kind.RESTORE_BY_HAND, 0, 40)
+                .at(43_426, Kind.SHUT_DOWN, 2, 22)
+                .at(54_426, Kind.ROLL_BACK_NEEDED_DISK, 2, 29)
+                .assertReaches(
+                        "RESTORE_BY_HAND",
+                        "is rolled back",
+                        "i-00000001 +its etcd leads",
+                        "i-00000002 +saw .* decided to wait for etcd to provide a last snapshot");
+    }
+
+    // Snapshots.
+
+    @Test
+    void aDetachedNodeAsksAVoterThatJoinedLaterAboutItsSnapshot() {
+        KeptSchedule.of(1, 3, Version.V3_5, 170_000, Option.SNAPSHOTS)
+                .at(30_000, Kind.DIVERGE, 2, 1)
+                .at(30_001, Kind.DETACH, 2, 1)
+                .assertReaches(
+                        "DETACH i-00000003",
+                        "sends: promote i-00000004",
+                        "i-00000003 +probes 10.0.0.5",
+                        "must be marked as suspect, and is");
+    }
+
+    @Test
+    void aDetachedNodeAsksAVoterThatDidNotServeInItsLastRoundAboutItsSnapshot() {
+        KeptSchedule.of(2, 3, Version.V3_5, 210_000, Option.SNAPSHOTS)
+                .at(30_000, Kind.FREEZE_ETCD, 0, 45)
+                .at(65_000, Kind.DIVERGE, 2, 1)
+                .at(65_001, Kind.DETACH, 2, 1)
+                .assertReaches(
+                        "FREEZE_ETCD i-00000001",
+                        "i-00000003 +saw .*10.0.0.2 does not answer",
+                        "DETACH i-00000003",
+                        "i-00000003 +probes 10.0.0.2",
+                        "must be marked as suspect, and is");
+    }
+
+    @Test
+    void aDetachedNodeDoesNotCountVotersThatHaveLeftWhenItJudgesItsSnapshot() {
+        KeptSchedule.of(1, 5, Version.V3_5, 170_000, Option.SNAPSHOTS)
+                .at(30_000, Kind.DIVERGE, 4, 1)
+                .at(30_001, Kind.DETACH, 4, 1)
+                .at(30_002, Kind.SCALE_IN, 0, 1)
+                .at(30_003, Kind.SCALE_IN, 0, 1)
+                .at(30_004, Kind.SCALE_IN, 0, 1)
+                .assertReaches(
+                        "DETACH i-00000005",
+                        "sends: remove",
+                        "sends: remove",
+                        "has wrong values",
+                        "must be marked as suspect, and is");
+    }
+
+    @Test
+    void aJumpOfTheStoresClockDoesNotClearADisputedSnapshot() {
+        KeptSchedule.of(4, 3, Version.V3_5, 110_000, Option.SNAPSHOTS)
+                .at(50_000, Kind.FREEZE_ETCD, 2, 50)
+                .at(55_000, Kind.DIVERGE, 0, 1)
+                .at(95_000, Kind.STORE_CLOCK_JUMP, 0, 4)
+                .assertReaches(
+                        "FREEZE_ETCD",
+                        "has wrong values",
+                        "STORE_CLOCK_JUMP",
+                        "tried to distrust",
+                        "has .*suspect-.*T000120Z");
+    }
+
+    @Test
+    void aWriteBetweenTwoSamplesDoesNotHideARevisionThatIsFarAhead() {
+        KeptSchedule.of(5, 3, Version.V3_5, 90_000, Option.SNAPSHOTS)
+                .at(70_000, Kind.WRITE_BETWEEN_SAMPLES, 0, 1)
+                .at(79_000, Kind.SKIP_REVISIONS, 0, 1)
+                .assertReaches(
+                        "SKIP_REVISIONS", "a client writes between two samples", "must be marked as suspect, and is");
+    }
+
+    @Test
+    void aNodeDoesNotDeleteASnapshotThatAnotherHasSavedUnderTheSameName() {
+        KeptSchedule.of(
+                        -3054829596919740537L,
+                        4,
+                        Version.V3_5,
+                        120_000,
+                        Option.HOOKS,
+                        Option.DRAINING,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(20_747, Kind.PAUSE_MACHINE, 2, 18)
+                .at(21_259, Kind.LOSE_FILE, 1, 6)
+                .assertReaches(
+                        "has .*T000000Z.db.gz",
+                        "loses .*T000000Z.db.gz",
+                        "has .*T000000Z.db.gz",
+                        "has .*T000000Z.json",
+                        "has .*T0000[0-3][1-9]Z.db.gz");
+    }
+
+    @Test
+    void noDataIsSavedUnderTheNameOfASnapshotThatHasLostItsOwn() {
+        List<String> lines = KeptSchedule.of(1, 3, Version.V3_5, 70_000, Option.SNAPSHOTS)
+                .at(30_000, Kind.LOSE_NEWEST_SNAPSHOT, 0, 1)
+                .at(30_001, Kind.CRASH, 0, 1)
+                .at(30_002, Kind.CRASH, 1, 1)
+                .at(30_003, Kind.CRASH, 2, 1)
+                .assertReaches("loses .*T000000Z.db.gz", "has .*T00003[0-9]Z.json");
+
+        assertEquals(1, count("store +has .*T000000Z.db.gz", lines));
+    }
+
+    @Test
+    void anUploadThatStartsAgainAfterAJumpOfTheStoresClockGetsTheNewTime() {
+        KeptSchedule.of(
+                        -3469425530171830441L,
+                        6,
+                        Version.V3_5_OLD,
+                        120_000,
+                        Option.HOOKS,
+                        Option.EC2_FORGETS,
+                        Option.DRAINING,
+                        Option.RECORDING)
+                .at(46_311, Kind.DIVERGE, 1, 24)
+                .at(54_980, Kind.STORE_HANGS, 4, 8)
+                .at(63_690, Kind.STORE_CLOCK_JUMP, 4, 34)
+                .assertReaches(
+                        "STORE_HANGS",
+                        "STORE_CLOCK_JUMP",
+                        "has .*T000040Z.json",
+                        "has .*T00005[0-9]Z.json",
+                        "deletes .*changes");
+    }
+
+    // Restores.
+
+    @Test
+    void aHungMajorityThatRecoversJustBeforeTheTagKeepsItsClusterDespiteAnAcceptedLoss() {
+        List<String> lines = KeptSchedule.of(1, 3, Version.V3_5, 190_000, Option.SNAPSHOTS)
+                .at(45_000, Kind.RECOVER_BEFORE_TAG, 0, 10)
+                .at(50_001, Kind.HANG_MAJORITY, 0, 140)
+                .assertReaches(
+                        "restores a snapshot on .* --accept-data-loss",
+                        "the hung members recover before the tag",
+                        "has set the tag, which names a restore",
+                        "has set the tag, which names no restore",
+                        "Its cluster may have accepted writes since then");
+
+        assertEquals(0, count("serves the restored data", lines));
+    }
+
+    @Test
+    void aRestoreKeepsALateWriteIfItsOwnEtcdHungDuringThePlan() {
+        KeptSchedule.of(1, 3, Version.V3_5, 190_000, Option.SNAPSHOTS)
+                .at(45_000, Kind.RECOVER_BEFORE_TAG, 0, 10)
+                .at(50_000, Kind.FREEZE_ETCD, 0, 140)
+                .at(50_001, Kind.HANG_MAJORITY, 0, 140)
+                .assertReaches(
+                        "restores a snapshot on .*/member/snap/db --accept-data-loss",
+                        "the hung members recover before the tag",
+                        "has set the tag, which names a restore",
+                        "Its cluster may have accepted writes since then");
+    }
+
+    @Test
+    void aRestoreOfNamedDataKeepsAWriteFromJustBeforeItStopsEtcd() {
+        KeptSchedule.of(
+                        2775970929852823568L,
+                        3,
+                        Version.V3_5,
+                        120_000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.RECORDING)
+                .at(10_844, Kind.REFRESH, 1, 1)
+                .at(11_067, Kind.INTERRUPT_AND_RETIRE, 1, 8)
+                .at(14_237, Kind.SCALE_IN, 2, 7)
+                .at(37_736, Kind.FRAGMENT, 1, 14)
+                .at(47_286, Kind.CRASH_AT_STORE, 2, 18)
+                .at(50_878, Kind.HANG_MAJORITY, 2, 38)
+                .assertReaches(
+                        "restores a snapshot on .*: i-[0-9]+$",
+                        "The data is restored as cluster",
+                        "Its cluster may have accepted writes since then");
+    }
+
+    @Test
+    void aRestoreRefusesIfItsMemberCatchesUpJustBeforeTheTag() {
+        KeptSchedule.of(1, 3, Version.V3_5, 90_000, Option.RECORDING)
+                .at(27_500, Kind.ISOLATE, 2, 20)
+                .at(41_600, Kind.RESTORE, 2, 17)
+                .assertReaches("has later changes than the plan showed");
+    }
+
+    @Test
+    void theAdviceAfterARefusedTagDoesNotGoBackInAClusterThatServesByThen() {
+        KeptSchedule.of(1157937544459567401L, 1, Version.V3_5, 65_000, Option.WARM_POOL, Option.SNAPSHOTS)
+                .at(21_089, Kind.RESTORE, 0, 25)
+                .at(22_351, Kind.TAG_REFUSED, 0, 6)
+                .assertReaches(
+                        "restores a snapshot on .*: latest --replace",
+                        "To finish it, run: etcd-aws snapshot restore latest$",
+                        "serves with quorum; nothing needs to be restored");
+    }
+
+    @Test
+    void theStateBeforeARestoreIsTheLatestIfTheRestoringNodeIsGone() {
+        KeptSchedule.of(
+                        4480264909582431646L,
+                        2,
+                        Version.V3_4,
+                        65_000,
+                        Option.ADDRESSES_REUSED,
+                        Option.DRAINING,
+                        Option.SNAPSHOTS)
+                .at(21_256, Kind.RESTORE, 1, 15)
+                .at(30_306, Kind.DETACH, 1, 39)
+                .at(59_934, Kind.REFRESH, 1, 9)
+                .assertReaches(
+                        "Saved a snapshot of the cluster",
+                        "The data is restored as cluster",
+                        "DETACH i-00000002",
+                        "i-00000002 +ends: SHUTTING_DOWN",
+                        "Data to restore: .*T00002[0-9]Z");
+    }
+
+    @Test
+    void restoredDataThatIsDamagedBeforeItFirstServesIsRestoredAgain() {
+        KeptSchedule.of(
+                        3963534421446215545L,
+                        3,
+                        Version.V3_5_OLD,
+                        120_000,
+                        Option.HOOKS,
+                        Option.DRAINING,
+                        Option.WARM_POOL,
+                        Option.RECORDING)
+                .at(2_869, Kind.SPOIL_DURING_REPLACEMENT, 2, 8)
+                .at(37_416, Kind.SPOIL_DURING_REPLACEMENT, 1, 20)
+                .at(52_177, Kind.RESTORE, 1, 1)
+                .assertReaches(
+                        "The restored data is in place",
+                        "damages the data on i-00000003",
+                        "etcd does not serve the restored data",
+                        "Data to restore",
+                        "serves the restored data");
+    }
+
+    @Test
+    void aNodeKeepsWaitingForItsNewRootVolumeDuringALongRestore() {
+        KeptSchedule.of(1, 3, Version.V3_5, 170_000, Option.HOOKS, Option.SNAPSHOTS)
+                .at(45_000, Kind.CRASH, 0, 120)
+                .at(45_001, Kind.FREEZE_ETCD, 0, 120)
+                .at(46_000, Kind.REPLACE_ROOT_VOLUMES, 0, 2)
+                .at(50_000, Kind.RESTORE, 1, 1)
+                .assertReaches(
+                        "Waiting for these nodes .*i-00000003 at \\S+ .ReplacingRootVolume:Wait",
+                        "serves the restored data",
+                        "saw .*i-00000003 ReplacingRootVolume:Wait");
+    }
+
+    @Test
+    void aSurvivorWithADnsNameThatWaitsForAQuorumIsInTheGroup() {
+        List<String> lines = KeptSchedule.of(
+                        1452307471756118830L,
+                        2,
+                        Version.V3_5_OLD,
+                        20_000,
+                        Option.ADDRESSES_REUSED,
+                        Option.EC2_FORGETS,
+                        Option.DNS_NAMES,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(10_008, Kind.KILL_ETCD, 0, 27)
+                .at(12_285, Kind.RETIRE, 1, 14)
+                .assertReaches(
+                        "restores a snapshot on i-00000001",
+                        "Data to restore: this node's own data",
+                        "serves the restored data");
+
+        assertEquals(0, count("old members that are not in the group", lines));
+    }
+
+    @Test
+    void mostMembersWithDnsNamesThatWaitForAQuorumAreInTheGroup() {
+        List<String> lines = KeptSchedule.of(
+                        8579039120447492701L,
+                        4,
+                        Version.V3_5,
+                        65_000,
+                        Option.ADDRESSES_REUSED,
+                        Option.DNS_NAMES,
+                        Option.SNAPSHOTS)
+                .at(4_413, Kind.COPY_DISK, 3, 27)
+                .at(18_313, Kind.POWER_CUT, 0, 11)
+                .at(22_205, Kind.LOSE_DISK, 2, 26)
+                .assertReaches(
+                        "POWER_CUT",
+                        "restores a snapshot on i-00000002",
+                        "Data to restore: this node's own data",
+                        "serves the restored data");
+
+        assertEquals(0, count("old members that are not in the group", lines));
+    }
+
+    @Test
+    void aReplayBeginsWithAnEarlierSnapshotOfTheSameRevision() {
+        KeptSchedule.of(
+                        -556183751373583710L,
+                        6,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.ADDRESSES_REUSED,
+                        Option.WARM_POOL,
+                        Option.RECORDING)
+                .at(24_555, Kind.DAMAGE, 5, 31)
+                .at(52_453, Kind.STORE_CLOCK_JUMP, 0, 4)
+                .at(60_315, Kind.LOSE_FILE, 3, 3)
+                .at(69_918, Kind.LOSE_ALL, 4, 40)
+                .at(89_011, Kind.LOSE_FILE, 2, 28)
+                .assertReaches(
+                        "has another snapshot of that revision",
+                        "Beginning with an earlier snapshot",
+                        "serves the restored data");
+    }
+
+    @Test
+    void theSnapshotBeforeADamagedOneIsAdvisedIfItsChangesLeadFurtherThanTheDisk() {
+        KeptSchedule.of(1, 3, Version.V3_5, 130_000, Option.HOOKS, Option.RECORDING)
+                .at(62_000, Kind.ISOLATE, 0, 60)
+                .at(62_001, Kind.CRASH, 0, 68)
+                .at(97_000, Kind.LOSE_FILE, 0, 14)
+                .at(98_000, Kind.LOSE_NEWEST_SNAPSHOT, 0, 1)
+                .at(99_000, Kind.LOSE_MAJORITY, 0, 2)
+                .at(125_000, Kind.RESTORE, 0, 2)
+                .assertReaches(
+                        "restores a snapshot on i-00000001", "is damaged: .* To restore \\S+ and the changes after it");
+    }
+
+    @Test
+    void aDiskWithOlderDataIsAdvisedIfTheOnlySnapshotIsDamaged() {
+        KeptSchedule.of(
+                        4488139476452314281L,
+                        4,
+                        Version.V3_4,
+                        120_000,
+                        Option.WARM_POOL,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(21_297, Kind.ROLL_BACK_DISK, 1, 28)
+                .at(21_881, Kind.OPERATOR_ADDS, 1, 24)
+                .at(23_310, Kind.STANDBY, 0, 30)
+                .at(41_659, Kind.SPOIL_DURING_REPLACEMENT, 2, 2)
+                .at(54_216, Kind.KILL_ETCD, 0, 18)
+                .at(74_759, Kind.LOSE_FILE, 0, 13)
+                .assertReaches(
+                        "restores a snapshot on .* --revision", "is damaged: .* To restore this node's own data");
+    }
+
+    @Test
+    void theWholeReplayIsAdvisedIfTheRecordedHashIsFromAMemberWithAWrongValue() {
+        KeptSchedule.of(
+                        -7517978115254422790L,
+                        3,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.EC2_FORGETS,
+                        Option.RECORDING)
+                .at(12_361, Kind.AWS_FAILS, 0, 2)
+                .at(21_752, Kind.CORRUPT_ALARM, 2, 2)
+                .at(46_903, Kind.LOSE_ALL, 0, 33)
+                .assertReaches(
+                        "restore +after the replay, the keys differ from the recorded hash.* and the changes after it",
+                        "serves the restored data");
+    }
+
+    @Test
+    void theAdviceRestoresTheOnlySnapshotAlthoughItIsSuspect() {
+        KeptSchedule.of(
+                        4835253767791477858L,
+                        4,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.EC2_FORGETS,
+                        Option.RECORDING)
+                .at(19_654, Kind.DIVERGE, 0, 8)
+                .at(20_037, Kind.PAUSE, 1, 8)
+                .at(31_177, Kind.LOSE_ALL, 0, 33)
+                .assertReaches(
+                        "is suspect, .* To restore it nevertheless",
+                        "This snapshot is suspect",
+                        "serves the restored data");
+    }
+
+    @Test
+    void aSnapshotOfTheReplacedClusterFromTheFutureDoesNotHideTheNextCluster() {
+        KeptSchedule.of(
+                        -3383417745570463521L,
+                        3,
+                        Version.V3_4,
+                        120_000,
+                        Option.DRAINING,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(14_355, Kind.RETIRE, 2, 26)
+                .at(25_192, Kind.RESTORE, 1, 3)
+                .at(25_924, Kind.STORE_CLOCK_JUMP, 2, 6)
+                .assertReaches(
+                        "STORE_CLOCK_JUMP",
+                        "Saved a snapshot of the cluster: .*2026-01-07T",
+                        "serves the restored data",
+                        "restore --at 2026-01-01T\\S+ .*: no later change is recorded.* [(]snapshot ");
+    }
+
+    /** The pause is there because only a plan with a pause or a recording gives the nodes the right time. */
+    @Test
+    void aSnapshotWithAWriteFromJustAfterATimeIsNotRestoredForIt() {
+        KeptSchedule.of(1, 1, Version.V3_5, 220_000, Option.SNAPSHOTS)
+                .at(5_000, Kind.STORE_CLOCK_JUMP, 0, 1)
+                .at(25_000, Kind.PAUSE_GROUP, 0, 2)
+                .at(200_000, Kind.ASK_JUST_BEFORE_SNAPSHOT, 0, 1)
+                .assertReaches(
+                        "STORE_CLOCK_JUMP", "a snapshot has a write from just after", "restore --at .* gives revision");
+    }
+
+    private static long count(String pattern, List<String> lines) {
+        return lines.stream().filter(Pattern.compile(pattern).asPredicate()).count();
+    }
+}
