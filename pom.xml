@@ -51,13 +51,13 @@
     <asm.version>9.11.1</asm.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
-    <!-- Options of the Java that runs the unit tests. Only the exhaustive ones run long enough to benefit from the C2 compiler. -->
+    <!-- Options of the Java that runs the unit tests. Only the slow ones run long enough to benefit from the C2 compiler. -->
     <surefire.java.options>-XX:TieredStopAtLevel=1</surefire.java.options>
     <!-- Set to true to run only the integration tests. -->
     <surefire.skip>${maven.test.skip}</surefire.skip>
     <maven.test.skip>false</maven.test.skip>
     <!-- Unit tests with these tags run only in scripts/test with all tests, or if they are named. -->
-    <excludedGroups>exhaustive,root</excludedGroups>
+    <excludedGroups>slow,root</excludedGroups>
     <!-- The tags of the integration tests that run; empty for all. These need nothing but an etcd on the PATH. -->
     <it.groups>capability &amp; !s3-server</it.groups>
     <!-- How many classes of integration tests run side by side. -->

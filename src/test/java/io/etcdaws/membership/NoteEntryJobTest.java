@@ -43,8 +43,8 @@ class NoteEntryJobTest {
         own = data.inspect().directory().identity().orElseThrow();
         MemberStatus status = new MemberStatus(
                 own.cluster(), own.member(), Optional.empty(), false, 2, 42, 7, Database.UNKNOWN, "3.5.16");
-        jobs.client = JobBench.answering(
-                MaintenanceClient.class, Map.of("status", () -> CompletableFuture.completedFuture(status)));
+        Object answer = CompletableFuture.completedFuture(status);
+        jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("status", () -> answer));
         jobs.entries = new EntryFile(directory.resolve("etcd-peers"), data.files());
         jobs.start("note-entry");
     }

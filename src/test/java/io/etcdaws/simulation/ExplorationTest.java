@@ -18,13 +18,13 @@ final class ExplorationTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void threeNodesFormOneClusterDespiteTwoFaults() {
         assertReaches(10_000, Exploration.ofForming(2));
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void aMemberThatEndsIsReplacedDespiteTwoFaults() {
         assertReaches(10_000, Exploration.ofReplacing(2));
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The schedules that are kept for mistakes of the simulator's own models and checker, and for its rare excuses. */
-@Tag("exhaustive")
+@Tag("slow")
 @ExtendWith(QuietLog.class)
 final class ModelRegressionSimulationTest {
     @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the invariants and schedules detect bugs: switching off a guard must violate an invariant. */
-@Tag("exhaustive")
+@Tag("slow")
 @ExtendWith(QuietLog.class)
 final class MutantsTest {
     /** The number of seeds to try for each guard. */

@@ -25,7 +25,7 @@ final class NewGroupSimulationTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void allInvariantsHoldInHundredsOfOtherGroups() {
         assertEquals(Map.of(), new ParallelRun(21, 200, NewGroupSimulationTest::withOldBackup).failed);
     }

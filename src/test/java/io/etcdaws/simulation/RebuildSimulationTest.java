@@ -86,7 +86,7 @@ final class RebuildSimulationTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void theyAlsoHoldInManyMoreOfTheseSchedules() {
         assertEquals(Map.of(), new ParallelRun(51, 1_000, RebuildSimulationTest::withBadData).failed);
     }

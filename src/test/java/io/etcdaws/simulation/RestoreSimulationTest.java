@@ -29,7 +29,7 @@ final class RestoreSimulationTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void allInvariantsHoldInAThousandOtherRestores() {
         assertRestoresHold(41, 1_000);
     }

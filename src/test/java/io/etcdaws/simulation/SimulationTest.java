@@ -21,7 +21,7 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void allInvariantsHoldInThousandsOfOtherSchedules() {
         assertSeedsHold(SEEDS_OF_EVERY_COMMIT + 1, ALL_SEEDS);
     }

@@ -251,7 +251,7 @@ class RecordJobTest {
     }
 
     @Test
-    @Tag("exhaustive")
+    @Tag("slow")
     void givesUpCatchingUpOnceItHasReadTooManyBytes() throws IOException {
         etcd.paddingBytes = 4096;
         long far = etcd.write(70_000);

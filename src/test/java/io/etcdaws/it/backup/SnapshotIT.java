@@ -62,7 +62,8 @@ class SnapshotIT extends WholeProgramTest {
     }
 
     private void saveListAndVerify(Etcd version) {
-        LabNode node = S3Server.use(groupOf(1, version).serving().node(0), "saved").without("JVM_OPTIONS");
+        LabNode node =
+                S3Server.use(groupOf(1, version).serving().node(0), "saved").without("JVM_OPTIONS");
         for (int key = 0; key < 25; key++) {
             assertTrue(EtcdGateway.put(node, "key " + key, random(key, MEGABYTE), Duration.ofSeconds(10)));
         }

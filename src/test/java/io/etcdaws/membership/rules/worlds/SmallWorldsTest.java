@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every decision in every small world keeps every invariant. */
-@Tag("exhaustive")
+@Tag("slow")
 class SmallWorldsTest {
     /** Detects an accidental drop in the number of worlds. */
     private static final long AT_LEAST = 1_000_000;
