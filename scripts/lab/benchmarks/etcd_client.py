@@ -13,7 +13,7 @@ from typing import Any
 
 def fetch(url: str) -> str:
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=2) as answer:
-        return answer.read().decode()
+        return str(answer.read(), "utf-8")
 
 
 def healthy(address: str) -> bool:

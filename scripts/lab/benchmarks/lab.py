@@ -11,9 +11,10 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from functools import partial
 from pathlib import Path
 
-import botocore
+import botocore  # type: ignore[import-untyped]
 
 from benchmarks.etcd_client import fetch, healthy
 from server import Aws
@@ -63,7 +64,7 @@ class Lab:
         commands = [etcd_command("ETCD_36", each["id"], each["data"], f"http://{each['address']}", members) for each in instances]
         started = [self.start([*command, f"--quota-backend-bytes={8 << 30}"]) for command in commands]
         for each in instances:
-            wait_until(lambda: healthy(each["address"]), "etcd is healthy")
+            wait_until(partial(healthy, each["address"]), "etcd is healthy")
         return started
 
     def bucket(self) -> str:
@@ -77,7 +78,7 @@ class Lab:
             "-master.volumeSizeLimitMB=1000", "-master.telemetry=false", "-s3", "-s3.port=8333", f"-s3.config={users}",
         ])  # fmt: skip
         url = f"http://{address}:8333"
-        create = [AWS_CLI, "--region", "us-east-1", "--endpoint-url", url, "s3", "mb", "s3://backups"]
+        create = [str(AWS_CLI), "--region", "us-east-1", "--endpoint-url", url, "s3", "mb", "s3://backups"]
         wait_until(lambda: subprocess.run(create, env=KEYS, capture_output=True).returncode == 0, "the S3 server answers")
         return url
 

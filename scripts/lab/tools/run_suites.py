@@ -131,7 +131,7 @@ class Run:
             print(f"\n{suite.name} FAILED:", *lines, sep="\n  ", flush=True)
 
 
-def named(names: list[str]) -> list[Suite]:
+def named(names: tuple[str, ...]) -> list[Suite]:
     for name in names:
         if not any(name in (suite.name, *suite.features) for suite in ALL):
             refuse(f"there is no suite or feature '{name}'. Run: scripts/test --list")
@@ -143,6 +143,14 @@ def not_passed_yet() -> list[Suite]:
     for suite in kept:
         print(f"  kept         {suite.name:24} {result_of(suite).read_text()}")
     return [suite for suite in ALL if suite not in kept]
+
+
+def chosen(option: str, names: tuple[str, ...]) -> list[Suite]:
+    if option == "--suite":
+        return named(names)
+    if option == "--continue":
+        return not_passed_yet()
+    return ALL if option == "--all" else COMMIT
 
 
 def check_machine(suites: list[Suite]) -> None:
@@ -173,7 +181,7 @@ def main(option: str = "", *names: str) -> int:
         for suite in ALL:
             print(f"{suite.name:24} {'each commit' if suite in COMMIT else '':12} {' '.join(suite.features)}".rstrip())
         return 0
-    suites = {"": lambda: COMMIT, "--all": lambda: ALL, "--continue": not_passed_yet, "--suite": lambda: named(list(names))}[option]()
+    suites = chosen(option, names)
     if not suites:
         print("Each suite has passed. To run them again: scripts/test --all")
         return 0
