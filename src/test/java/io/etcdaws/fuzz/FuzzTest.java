@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run with a fixed seed. {@code scripts/lab/fuzz} runs longer. */
+@Tag("slow")
 final class FuzzTest {
     private static final int RUNS = 1000;
 

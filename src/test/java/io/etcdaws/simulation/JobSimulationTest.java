@@ -2,8 +2,10 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.kept.KeptSchedule;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each fault of the jobs makes them do what it is there for. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class JobSimulationTest {
     @ParameterizedTest
     @CsvSource({

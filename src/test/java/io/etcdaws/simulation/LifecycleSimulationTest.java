@@ -3,13 +3,16 @@ package io.etcdaws.simulation;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.kept.KeptSchedule;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Ordinary events of AWS in a group of three. Every invariant holds, the program does what is expected, and the group converges. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class LifecycleSimulationTest {
     private static final long FORMED = 40_000;
 

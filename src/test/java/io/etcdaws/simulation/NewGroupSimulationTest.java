@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.kept.KeptSchedule;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,13 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NewGroupSimulationTest {
     @Test
     void allInvariantsHoldInGroupsThatBeginWithABackup() {
-        assertEquals(Map.of(), new ParallelRun(1, 20, NewGroupSimulationTest::withOldBackup).failed);
+        assertEquals(Map.of(), new ParallelRun(1, 5, NewGroupSimulationTest::withOldBackup).failed);
     }
 
     @Test
     @Tag("slow")
     void allInvariantsHoldInHundredsOfOtherGroups() {
-        assertEquals(Map.of(), new ParallelRun(21, 200, NewGroupSimulationTest::withOldBackup).failed);
+        assertEquals(Map.of(), new ParallelRun(6, 215, NewGroupSimulationTest::withOldBackup).failed);
     }
 
     @ParameterizedTest

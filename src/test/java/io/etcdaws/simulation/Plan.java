@@ -101,12 +101,12 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
     }
 
     /** The same faults with other delays and races. */
-    Plan retimed(int timing) {
+    public Plan retimed(int timing) {
         return new Plan(seed + timing, nodes, version, options, steps, quietAt);
     }
 
     /** The plan that a seed stands for. An even seed has the shipped shape, if the range of nodes allows that. */
-    static Plan of(long seed, int fewest, int most) {
+    public static Plan of(long seed, int fewest, int most) {
         boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
         return shipped
                 ? draw(seed, Math.max(fewest, FEWEST_SHIPPED_NODES), most, true)
@@ -200,11 +200,11 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         return steps.stream().map(Step::kind).anyMatch(List.of(kinds)::contains);
     }
 
-    Plan with(int someNodes, List<Step> someSteps) {
+    public Plan with(int someNodes, List<Step> someSteps) {
         return new Plan(seed, someNodes, version, options, someSteps, quietAt);
     }
 
-    /** The Java expression that keeps this plan as a {@link KeptSchedule}. */
+    /** The Java expression that keeps this plan as a {@code KeptSchedule}. */
     String asSource() {
         StringBuilder source = new StringBuilder(String.format(
                 Locale.ROOT, "KeptSchedule.of(%dL, %d, Version.%s, %d", seed, nodes, version.name(), quietAt));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.kept.KeptSchedule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ final class RebuildSimulationTest {
         "3, MOVE_DATA_AWAY, 30, 0",
         "3, MOVE_DATA_AWAY, 31, 0"
     })
+    @Tag("slow")
     void setsExactlyTheBadDataAsideThatTheClusterCanSpare(int nodes, Kind fault, int amount, long setAside) {
         for (int who = 0; who < 3; who++) {
             assertEquals(setAside, countSetAside(who, nodes, new Step(60_000, fault, who, amount)));
@@ -82,13 +84,13 @@ final class RebuildSimulationTest {
 
     @Test
     void allInvariantsHoldIfEveryScheduleHasBadData() {
-        assertEquals(Map.of(), new ParallelRun(1, 50, RebuildSimulationTest::withBadData).failed);
+        assertEquals(Map.of(), new ParallelRun(1, 10, RebuildSimulationTest::withBadData).failed);
     }
 
     @Test
     @Tag("slow")
     void theyAlsoHoldInManyMoreOfTheseSchedules() {
-        assertEquals(Map.of(), new ParallelRun(51, 1_000, RebuildSimulationTest::withBadData).failed);
+        assertEquals(Map.of(), new ParallelRun(11, 1_040, RebuildSimulationTest::withBadData).failed);
     }
 
     /** An ordinary schedule, and bad data soon after the cluster has formed. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.kept.KeptSchedule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,13 +26,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RestoreSimulationTest {
     @Test
     void allInvariantsHoldWhileOperatorsRestore() {
-        assertRestoresHold(1, 40);
+        assertRestoresHold(1, 10);
     }
 
     @Test
     @Tag("slow")
     void allInvariantsHoldInAThousandOtherRestores() {
-        assertRestoresHold(41, 1_000);
+        assertRestoresHold(11, 1_030);
     }
 
     @ParameterizedTest
@@ -40,12 +41,14 @@ final class RestoreSimulationTest {
         "STORE_CLOCK_JUMP, 1, restore --at .* gives revision",
         "WRONG_CLOCKS, 6, undo --at .* gives revision"
     })
+    @Tag("slow")
     void aTimeIsProvenOrRefusedAfterAFault(Kind fault, int amount, String answer) {
         assertTrue(answers(List.of(new Step(30_000, fault, 0, amount))).stream()
                 .anyMatch(Pattern.compile(answer).asPredicate()));
     }
 
     @Test
+    @Tag("slow")
     void noMomentOfTheBackupIsRefusedWithoutAFault() {
         List<String> lines = answers(List.of());
         assertEquals(
@@ -58,6 +61,7 @@ final class RestoreSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {36, 38})
+    @Tag("slow")
     void theOldClusterGetsItsTimeToRecoverAlsoIfTheClockSteps(int jump) {
         List<String> lines = answers(List.of(
                 new Step(30_000, Kind.TERMINATE, 1, 1),

@@ -174,7 +174,7 @@ public final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Runs a schedule and writes a transcript. */
-    static Optional<Violation> explain(Plan plan, VirtualActors actors, Consumer<String> transcript) {
+    public static Optional<Violation> explain(Plan plan, VirtualActors actors, Consumer<String> transcript) {
         return new Simulation(plan, actors, new Coverage(), transcript).run();
     }
 

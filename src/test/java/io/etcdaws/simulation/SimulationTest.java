@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.simulation.kept.KeptSchedule;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(QuietLog.class)
 final class SimulationTest {
-    private static final int SEEDS_OF_EVERY_COMMIT = 200;
+    private static final int SEEDS_OF_EVERY_COMMIT = 60;
     private static final int ALL_SEEDS = 5_000;
 
     @Test

@@ -45,6 +45,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -250,6 +251,7 @@ class S3StoreTest {
         "Complete, 400, InvalidPart",
         "Part, 404, NoSuchUpload"
     })
+    @Tag("slow")
     void startsALostUploadAgain(String operation, int status, String code) throws IOException {
         fail(operation, 1, error(status, code, "It is gone."));
         fail("Abort", 1, error(404, "NoSuchUpload", "It is gone."));

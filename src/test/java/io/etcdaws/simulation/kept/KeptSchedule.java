@@ -1,7 +1,10 @@
-package io.etcdaws.simulation;
+package io.etcdaws.simulation.kept;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.etcdaws.simulation.Plan;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.time.VirtualActors;
@@ -18,23 +21,23 @@ import java.util.stream.Stream;
  *
  * <p>A situation is a list of regular expressions. Each must be found in a later line than the one before.
  */
-record KeptSchedule(Plan plan) {
+public record KeptSchedule(Plan plan) {
     private static final int TIMINGS = 10;
 
     /** A schedule without steps. See {@link Plan} for the parameters. */
-    static KeptSchedule of(long seed, int nodes, Version version, long quietAt, Plan.Option... options) {
+    public static KeptSchedule of(long seed, int nodes, Version version, long quietAt, Plan.Option... options) {
         return new KeptSchedule(new Plan(seed, nodes, version, Set.of(options), List.of(), quietAt));
     }
 
     /** Adds a {@link Step}. */
-    KeptSchedule at(long millis, Step.Kind kind, int who, int amount) {
+    public KeptSchedule at(long millis, Step.Kind kind, int who, int amount) {
         List<Step> steps = new ArrayList<>(plan.steps());
         steps.add(new Step(millis, kind, who, amount));
         return new KeptSchedule(plan.with(plan.nodes(), steps));
     }
 
     /** Tries a few timings until one reaches the situation, and returns its transcript. The invariants must hold in all that it tries. */
-    List<String> assertReaches(String first, String... later) {
+    public List<String> assertReaches(String first, String... later) {
         List<String> situation = listOf(first, later);
         int timings = Math.max(TIMINGS, Integer.getInteger("timings", 0));
         int furthest = 0;
@@ -59,7 +62,7 @@ record KeptSchedule(Plan plan) {
     }
 
     /** For steps that do not depend on luck: each of the timings must reach the situation. Returns their transcripts in a row. */
-    List<String> assertAlwaysReaches(int timings, String first, String... later) {
+    public List<String> assertAlwaysReaches(int timings, String first, String... later) {
         List<String> situation = listOf(first, later);
         List<String> all = new ArrayList<>();
         try (VirtualActors actors = new VirtualActors()) {

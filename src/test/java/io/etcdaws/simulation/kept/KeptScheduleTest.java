@@ -1,9 +1,11 @@
-package io.etcdaws.simulation;
+package io.etcdaws.simulation.kept;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.simulation.QuietLog;
+import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,9 @@
-package io.etcdaws.simulation;
+package io.etcdaws.simulation.kept;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import java.util.List;

@@ -1,14 +1,17 @@
-package io.etcdaws.simulation;
+package io.etcdaws.simulation.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.etcdaws.simulation.time.VirtualActors;
+import io.etcdaws.simulation.Plan;
+import io.etcdaws.simulation.QuietLog;
+import io.etcdaws.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -27,6 +30,7 @@ final class DeterminismTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameSeedGivesTheSameTranscriptOfTheJobsAndLeavesNoFiber() {
         LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed, 3, 5))

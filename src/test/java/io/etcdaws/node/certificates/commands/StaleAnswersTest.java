@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,6 +149,7 @@ class StaleAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewParameterAndANewPermissionForS3AreTriedAgain() throws IOException {
         String single = released("eee2aa00", "authority.pem");
         script("GetParameter", 1, error("ParameterNotFound"));

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DisksTest {
@@ -21,6 +22,7 @@ class DisksTest {
     }
 
     @Test
+    @Tag("slow")
     void zerosAndAllBlocksOfARandomDiskLookNew() {
         assertTrue(Disks.looksNew(new byte[Disks.BLOCK_BYTES]));
         for (int i = 0; i < Disks.BLOCKS_TO_READ; i++) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class SetupAwsTest {
     }
 
     @Test
+    @Tag("slow")
     void aSignalNamesTheStackTheResourceAndThisInstanceAndIsRepeatedIfNoAnswerComes() {
         aws.server.otherwise(
                 request -> aws.server.requests().size() < 2

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +190,7 @@ class SetupFaultsTest {
         "FIRST_RELEASE, false, 0",
         "FIRST_RELEASE, true, 0"
     })
+    @Tag("slow")
     void aNodeChangesWhollyOrNotAtAllAndTheRunCanBeRepeated(Start start, boolean interrupts, int lastCalls)
             throws IOException {
         Bench whole = new Bench(start);

@@ -71,7 +71,7 @@ public final class FakeChangeSource implements ChangeSource {
     public void awaitWatchesRead() {
         if (!areWatchesRead()) {
             Awaitility.await("the watches to be read")
-                    .atMost(Duration.ofMinutes(10)) // An exhaustive test reads 280 MB at the lowest priority.
+                    .atMost(Duration.ofMinutes(10)) // A slow test reads 280 MB.
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(1))
                     .until(this::areWatchesRead);
