@@ -670,7 +670,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <!-- These tests mostly wait. Each process has its own emulated AWS and addresses. -->
+          <!-- Each process has its own emulated AWS and addresses. -->
           <forkCount>${it.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <runOrder>alphabetical</runOrder>

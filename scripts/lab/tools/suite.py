@@ -49,7 +49,8 @@ def integration_tests(options: str) -> str:
 
 
 def integration_classes(names: str) -> str:
-    return integration_tests(f"-Dit.forks=2 -Dit.test={','.join(names.split())}")
+    # One class at a time. Every running group costs CPU time while it waits, so more of them make the whole run slower.
+    return integration_tests(f"-Dit.forks=1 -Dit.test={','.join(names.split())}")
 
 
 def python_tests(jobs: str) -> str:

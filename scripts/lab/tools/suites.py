@@ -1,6 +1,6 @@
 """The suites of scripts/test. None may take more than 15 minutes on two processors.
 
-They start in this order. Long ones come first, so that no processor is idle at the end. Those with machines stand together,
+They start in this order. Short ones come last, so that no processor is idle for long at the end. Those with machines stand together,
 because the many processes of a machine take the CPU time from integration tests.
 """
 
@@ -32,7 +32,7 @@ def java(name: str, features: str, classes: str, tools: Tools = Tools.INTEGRATIO
     return Suite(name, integration_classes(classes), tuple(features.split()), tools, needs_root)
 
 
-def python(name: str, features: str, jobs: str, tools: Tools = Tools.COMMIT, needs_root: bool = False) -> Suite:
+def python(name: str, features: str, jobs: str, tools: Tools = Tools.INTEGRATION, needs_root: bool = False) -> Suite:
     return Suite(name, python_tests(jobs), tuple(features.split()), tools, needs_root)
 
 
@@ -40,9 +40,9 @@ def machines(name: str, features: str, jobs: str) -> Suite:
     return python(name, features, jobs, Tools.DEPLOY, needs_root=True)
 
 
-def slow_unit_tests(name: str, features: str, classes: str) -> Suite:
+def slow_unit_tests(name: str, features: str, classes: list[str]) -> Suite:
     # These run long enough to benefit from the C2 compiler.
-    options = f"-Dgroups='slow & !root' -Dtest='{classes}' -Dsurefire.java.options="
+    options = f"-Dgroups='slow & !root' -Dtest='{','.join(classes)}' -Dsurefire.java.options="
     return Suite(name, unit_tests(options), tuple(features.split()), after=("build",))
 
 
@@ -50,41 +50,61 @@ ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archi
 DEMONSTRATION = """JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE="$SCRATCH/demo.archive" scripts/etcd-aws --launcher-archive
     ETCD_35="" PATH="$ETCD_36/bin:$PATH" JVM_OPTIONS="-XX:SharedArchiveFile=$SCRATCH/demo.archive -XX:TieredStopAtLevel=1" \\
         scripts/demo --jar target/etcd-aws.jar"""
+SEEDS = ["SimulationTest"]
+SEEDS_OF_DATA = ["RebuildSimulationTest", "RestoreSimulationTest", "NewGroupSimulationTest"]
+MUTANTS = ["MutantsTest", "ExplorationTest", "SmallWorldsTest"]
+FAST_JOBS = "templates larger_losses quickstart_template released_stacks what_outlives runner suites"
+# From the jobs of the suite deploy-scripts: the documents, the units, and one run each of deploy and destroy.
+SINGLE_TESTS = (
+    "DocumentationTest HelpTest UnitsTest"
+    " test_oneCommandLeadsToTheCommandThatWritesAKeyAndAgainToAnUpdate test_itShowsTheProgressAndEndsWithTheLastSnapshotAndWhatStays"
+)
 
 # These need no root.
 COMMIT = [
     # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
-    Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("-Dit.groups=capability")),
-    Suite("analysis", maven("-Panalysis test-compile"), after=()),
+    Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("-Dit.groups=capability -Dit.forks=2")),
+    # After the build, because two runs of Maven must not download the same file at once.
+    Suite("analysis", maven("-Panalysis test-compile"), after=("build",)),
     Suite("unit", unit_tests(), after=("build",)),
-    Suite("templates", python_tests("templates larger_losses quickstart_template released_stacks what_outlives stack_formats runner suites HelpTest UnitsTest DocumentationTest"), ("deploy",), after=("tools",)),
+    Suite("scripts", python_tests(f"{FAST_JOBS} {SINGLE_TESTS}"), ("deploy",), after=("tools",)),
     Suite("lint", "scripts/lab/tools/lint", after=("tools",)),
 ]
 
 ALL = [
-    java("rebuild", "membership", "RebuildIT DamageIT RolledBackVolumeIT WhoseDataIT"),
+    java("rebuild", "membership", "RebuildIT"),
+    java("own-data", "membership", "DamageIT WhoseDataIT"),
+    java("rollback", "membership", "RolledBackVolumeIT"),
     java("compare", "membership backup", "CompareIT ConfirmedSnapshotIT EtcdCalibrationIT"),
-    java("periodic", "membership", "PeriodicIT LifecycleIT HandWorkIT OverruledTagIT EtcdsOwnOptionsIT JoinIT"),
+    java("periodic", "membership", "PeriodicIT LifecycleIT JoinIT"),
+    java("hand-work", "membership", "HandWorkIT OverruledTagIT EtcdsOwnOptionsIT"),
     java("faults", "membership", "BadDiskIT FailureIT FaultIT HandOverIT", needs_root=True),
-    java("restore", "backup", "BadDayRestoreIT RestoreAdviceIT RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
-    java("recording", "backup", "ContinuousBackupIT ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
-    java("snapshots", "backup", "BackupAnywhereIT BackupConfigurationsIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),
-    java("undo", "backup", "KubernetesIT NamespaceIT UndoIT", Tools.DEPLOY),
+    java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
+    java("restore-bad-day", "backup", "BadDayRestoreIT"),
+    java("restore-advice", "backup", "RestoreAdviceIT BackupConfigurationsIT"),
+    java("recording", "backup", "ContinuousBackupIT"),
+    java("replay", "backup", "ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
+    java("snapshots", "backup", "BackupAnywhereIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),
+    java("undo", "backup", "UndoIT"),
+    java("kubernetes", "backup", "KubernetesIT NamespaceIT", Tools.DEPLOY),
     java("upgrades", "maintenance membership", "DiskSpaceIT MixedReleasesIT UpgradeIT"),
     java("status", "health node", "AdviceIT DoctorIT StatusIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
     java("first-hour", "sandbox", "FirstHourIT SandboxIT"),
-    machines("machines-service", "node membership", "periodic_service periodic_faults periodic_template dry_run"),
-    machines("machines-upgrade", "node maintenance", "runbooks_upgrade upgrade_nodes takeover"),
-    machines("machines-runbooks", "node backup", "runbooks_restore runbooks_rotation new_stack"),
+    machines("machines-etcd-upgrade", "node maintenance", "runbooks_upgrade"),
+    machines("machines-service", "node", "periodic_service periodic_template"),
+    machines("machines-faults", "node membership", "periodic_faults dry_run"),
+    machines("machines-upgrade", "node", "upgrade_nodes takeover runbooks_rotation"),
+    machines("machines-restore", "node backup", "runbooks_restore new_stack"),
     machines("machines-boot", "node deploy", "cloud_init image"),
     machines("machines-proxy", "proxy", "proxy_machines proxy_check"),
-    slow_unit_tests("simulator", "membership backup maintenance", "*SimulationTest,DeterminismTest"),
-    slow_unit_tests("mutants", "membership backup maintenance", "MutantsTest,ExplorationTest,SmallWorldsTest"),
-    slow_unit_tests("slow-unit", "membership backup node", "*Test,!*SimulationTest,!DeterminismTest,!MutantsTest,!ExplorationTest,!SmallWorldsTest"),
-    python("node-scripts", "node", "released_node node_formats setup old_commands reports package", Tools.INTEGRATION, needs_root=True),
-    python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check policies lint", Tools.INTEGRATION),
-    python("permissions", "deploy membership backup", "permissions", Tools.INTEGRATION),
-    python("page", "health sandbox", "page monitoring sandbox", Tools.INTEGRATION),
+    slow_unit_tests("seeds", "membership backup maintenance", SEEDS),
+    slow_unit_tests("seeds-of-data", "membership backup", SEEDS_OF_DATA),
+    slow_unit_tests("mutants", "membership backup maintenance", MUTANTS),
+    slow_unit_tests("slow-unit", "membership backup maintenance node", ["*Test", *(f"!{name}" for name in SEEDS + SEEDS_OF_DATA + MUTANTS)]),
+    python("node-scripts", "node", "released_node node_formats setup old_commands reports package", needs_root=True),
+    python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check policies stack_formats lint"),
+    python("permissions", "deploy membership backup", "permissions"),
+    python("page", "health sandbox", "page monitoring sandbox"),
     Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),
     Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("build",)),
     *COMMIT,

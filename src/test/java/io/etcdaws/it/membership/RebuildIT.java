@@ -301,9 +301,7 @@ class RebuildIT extends WholeProgramTest {
     }
 
     private static void awaitRebuilt(LiveGroup live, LabNode sick, String why) {
-        Awaitility.await("the data to be set aside")
-                .atMost(Duration.ofMinutes(3))
-                .until(() -> sick.dataSetAside() > 0);
+        Awaitility.await("the data to be set aside").until(() -> sick.dataSetAside() > 0);
         live.awaitConverged();
         int before = live.writer().acknowledged();
         Awaitility.await("writes").until(() -> live.writer().acknowledged() > before);
