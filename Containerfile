@@ -1,6 +1,6 @@
 # The etcd-aws image: a minimal Java runtime and the jar.
 #
-#   mvn package
+#   mvn package -Dmaven.test.skip
 #   docker build -f Containerfile -t etcd-aws .
 #   docker run --read-only --cap-drop=all -v /etc/sysconfig/:/etc/sysconfig/ etcd-aws [--once]
 #
