@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  * data, and etcd starts here as soon as it may. If the other node does not confirm, every second answer from AWS omits
  * it.
  */
-final class FakePorts
+class FakePorts
         implements RestorePorts.Aws,
                 RestorePorts.Peers,
                 RestorePorts.Stores,

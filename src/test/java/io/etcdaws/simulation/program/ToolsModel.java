@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 
 /** Models etcdutl, and the etcd that applies a replayed log. */
-final class ToolsModel {
+public final class ToolsModel {
     private ToolsModel() {}
 
-    static ChildProcess.Ended etcdutl(List<String> command) throws IOException {
+    public static ChildProcess.Ended etcdutl(List<String> command) throws IOException {
         if (command.contains("--help")) {
             return new ChildProcess.Ended(0, "--bump-revision", "");
         }
@@ -65,7 +65,7 @@ final class ToolsModel {
     }
 
     /** Applies the transactions and compactions in the log. The numbers are those of etcd's raft_internal.proto and rpc.proto. */
-    static Replay.Applied applyLog(Path dataDirectory, Optional<Long> hashAt) throws IOException {
+    public static Replay.Applied applyLog(Path dataDirectory, Optional<Long> hashAt) throws IOException {
         MemberFiles files = MemberFiles.in(dataDirectory);
         DatabaseImage image = files.read();
         Keys keys = image.keys();

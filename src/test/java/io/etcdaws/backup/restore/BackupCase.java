@@ -1,0 +1,204 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.changes.ChangeWriter;
+import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.Keys;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * The backups of {@link ChoiceTableTest}. The intact one has the snapshots 10 and 20 of cluster c1, and its changes up to revision 30.
+ * Revision N was made N minutes after noon.
+ */
+enum BackupCase {
+    INTACT,
+    NO_LOCATION,
+    EMPTY,
+    STORE_IS_DOWN,
+    WITHOUT_CHANGES,
+    NEWEST_IS_DAMAGED,
+    NEWEST_IS_DAMAGED_AFTER_A_GAP,
+    BOTH_ARE_DAMAGED,
+    NEWEST_LACKS_ITS_DATA,
+    NEWEST_LACKS_ITS_DESCRIPTION,
+    NEWEST_DESCRIPTION_IS_DAMAGED,
+    NEWEST_IS_SUSPECT,
+    CHANGES_FROM_26_ARE_DAMAGED,
+    CHANGES_FROM_21_ARE_MISSING,
+    CHANGES_FROM_26_ARE_A_GAP,
+    CHANGES_FROM_23_ARE_SUSPECT,
+    HASHES_DIFFER,
+    SAVED_BEFORE_A_RESTORE_AT_32,
+    LATER_CLUSTER_HAS_ONLY_CHANGES,
+    EARLIER_CLUSTER_HAS_THE_SAME_REVISIONS,
+    EARLIER_CLUSTER_ENDS_AT_5;
+
+    private static final ClusterId EARLIER = new ClusterId(0xc0);
+    private static final ClusterId LATER = new ClusterId(0xc2);
+
+    static Instant timeOf(ClusterId cluster, long revision) {
+        return Samples.T0
+                .plus(Duration.ofDays(cluster.equals(EARLIER) ? -1 : 0))
+                .plusSeconds(60 * revision);
+    }
+
+    static SnapshotId idOf(long revision) {
+        return new SnapshotId(Samples.CLUSTER, timeOf(Samples.CLUSTER, revision));
+    }
+
+    static Keys keysAt(long revision) {
+        Keys keys = Keys.EMPTY;
+        while (keys.revision() < revision) {
+            keys = keys.write(Map.of("k", "v" + keys.revision()));
+        }
+        return keys;
+    }
+
+    /** Writes the backup of the group {@code etcd} into a directory. */
+    SnapshotStore create(Path store) throws IOException {
+        Files.createDirectories(store);
+        if (this == STORE_IS_DOWN) {
+            return down();
+        }
+        if (this != EMPTY && this != NO_LOCATION) {
+            snapshot(store, Samples.CLUSTER, 10, false);
+            snapshot(store, Samples.CLUSTER, 20, false);
+            for (long first = 11; first < 30 && this != WITHOUT_CHANGES; first += 5) {
+                changes(store, Samples.CLUSTER, first);
+            }
+            damage(store);
+        }
+        return new DirectoryStore(store);
+    }
+
+    private void damage(Path store) throws IOException {
+        Path data = store.resolve("etcd/" + idOf(20) + ".db.gz");
+        Path description = store.resolve("etcd/" + idOf(20) + ".json");
+        ChangeFiles changes = changesOf(store, Samples.CLUSTER);
+        switch (this) {
+            case NEWEST_IS_DAMAGED -> Files.writeString(data, "");
+            case NEWEST_IS_DAMAGED_AFTER_A_GAP -> {
+                Files.writeString(data, "");
+                gap(changes, 16);
+            }
+            case BOTH_ARE_DAMAGED -> {
+                Files.writeString(data, "");
+                Files.writeString(store.resolve("etcd/" + idOf(10) + ".db.gz"), "");
+            }
+            case NEWEST_LACKS_ITS_DATA -> Files.delete(data);
+            case NEWEST_LACKS_ITS_DESCRIPTION -> Files.delete(description);
+            case NEWEST_DESCRIPTION_IS_DAMAGED -> Files.writeString(description, "damaged");
+            case NEWEST_IS_SUSPECT -> Files.createFile(store.resolve("etcd/c1/suspect-2026-01-01T122000Z.txt"));
+            case CHANGES_FROM_26_ARE_DAMAGED ->
+                Files.writeString(store.resolve("@changes/etcd/c1/" + fileFrom(Samples.CLUSTER, 26, false)), "damaged");
+            case CHANGES_FROM_21_ARE_MISSING -> changes.delete(fileFrom(Samples.CLUSTER, 21, false));
+            case CHANGES_FROM_26_ARE_A_GAP -> gap(changes, 26);
+            case CHANGES_FROM_23_ARE_SUSPECT ->
+                changes.markSuspect(fileFrom(Samples.CLUSTER, 26, false).from(23));
+            case SAVED_BEFORE_A_RESTORE_AT_32 -> snapshot(store, Samples.CLUSTER, 32, true);
+            case LATER_CLUSTER_HAS_ONLY_CHANGES -> changes(store, LATER, 51);
+            case EARLIER_CLUSTER_HAS_THE_SAME_REVISIONS -> {
+                snapshot(store, EARLIER, 20, false);
+                changes(store, EARLIER, 21);
+            }
+            case EARLIER_CLUSTER_ENDS_AT_5 -> snapshot(store, EARLIER, 5, false);
+            default -> {}
+        }
+    }
+
+    private static void gap(ChangeFiles changes, long first) throws IOException {
+        changes.delete(fileFrom(Samples.CLUSTER, first, false));
+        changes.writeGap(fileFrom(Samples.CLUSTER, first, true), "etcd had compacted them");
+    }
+
+    private static void snapshot(Path store, ClusterId cluster, long revision, boolean beforeRestore)
+            throws IOException {
+        SnapshotId id = new SnapshotId(cluster, timeOf(cluster, revision));
+        byte[] bytes = new DatabaseImage(keysAt(revision), 0).toBytes();
+        int size = bytes.length - 32;
+        Snapshot description = new Snapshot(
+                id,
+                id.at(),
+                revision,
+                size,
+                HexFormat.of().formatHex(bytes, size, bytes.length),
+                "3.6.7",
+                Stream.of(Samples.A, Samples.B, Samples.C)
+                        .map(it -> new Snapshot.SnapshotMember(
+                                it.name(), it.peerUrls().get(0).text()))
+                        .toList(),
+                beforeRestore,
+                Provenance.UNKNOWN,
+                List.of(),
+                OptionalLong.empty());
+        Files.createDirectories(store.resolve("etcd/" + cluster));
+        Files.writeString(store.resolve("etcd/" + id + ".json"), description.toJson());
+        try (OutputStream file = new GZIPOutputStream(Files.newOutputStream(store.resolve("etcd/" + id + ".db.gz")))) {
+            file.write(bytes);
+        }
+    }
+
+    private static ChangeFile fileFrom(ClusterId cluster, long first, boolean gap) {
+        return new ChangeFile(first, first + 4, timeOf(cluster, first + 4), 0, gap);
+    }
+
+    private void changes(Path store, ClusterId cluster, long first) throws IOException {
+        ChangeFile file = fileFrom(cluster, first, false);
+        Keys keys = keysAt(file.last());
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        try (ChangeWriter writer = new ChangeWriter(content, cluster)) {
+            for (KeyChange change : keys.history()) {
+                if (change.revision() >= first) {
+                    writer.beginRevision(change.revision(), timeOf(cluster, change.revision()));
+                    writer.change(change);
+                }
+            }
+            KeysHash hash = keys.hash(file.last(), this == HASHES_DIFFER ? 1 : 0);
+            writer.hash(new RecordedHash(file.last(), hash.compacted(), hash.hash()));
+            writer.end(0);
+        }
+        changesOf(store, cluster).write(file, content::writeTo);
+    }
+
+    private static ChangeFiles changesOf(Path store, ClusterId cluster) {
+        return Snapshots.of(new DirectoryStore(store), "etcd").changesOf(cluster);
+    }
+
+    private static SnapshotStore down() {
+        return (SnapshotStore) Proxy.newProxyInstance(
+                BackupCase.class.getClassLoader(),
+                new Class<?>[] {SnapshotStore.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "toString" -> "s3://down";
+                    case "versions" -> Optional.empty();
+                    case "pageSize" -> 1000;
+                    default -> throw new IOException("the store does not answer");
+                });
+    }
+}

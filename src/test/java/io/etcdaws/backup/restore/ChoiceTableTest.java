@@ -1,0 +1,206 @@
+package io.etcdaws.backup.restore;
+
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.program.ToolsModel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Records the data, the exit code and the advice of each command, in each group, with each damage to the backup. After a deliberate
+ * change, run it with {@code -Dchoices.write=true}, and explain each changed row in the commit.
+ */
+class ChoiceTableTest {
+    private static final Path TABLE = Path.of("src/test/resources/choices.txt");
+    private static final String LEGEND = """
+            # What restore and export choose. ChoiceTableTest writes and checks this file.
+            # BackupCase describes the [sections], and GroupCase the groups before each colon.
+            #
+            # s20 is the snapshot of revision 20. "s20+changes@30" is that snapshot, replayed up to revision 30.
+            # "limit" is the newest data that the nodes give up. After an exit code stands the advised command.
+            # All commands but those with "asks" run with --yes.
+            """;
+    private static final List<String> COMMANDS = List.of(
+            "latest",
+            "latest asks",
+            "latest --accept-data-loss",
+            "latest --replace",
+            "latest --revision 25",
+            "latest --revision 25@c1 --accept-data-loss",
+            "latest --revision 25 --replace",
+            "latest --revision 99",
+            "latest --at 2026-01-01T12:25:30Z",
+            "s20",
+            "s20 --replace",
+            "i-0000000b",
+            "FILE",
+            "export latest");
+    /** These choose the same data in each group. */
+    private static final List<String> COMMANDS_WITH_URL = List.of(
+            "URL",
+            "URL --accept-data-loss",
+            "URL --replace",
+            "URL --revision 25",
+            "URL --revision 99",
+            "URL --at 2026-01-01T12:25:30Z",
+            "export URL");
+
+    private static final EtcdTool TOOL = new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl);
+
+    @TempDir
+    Path directory = Path.of("unset");
+
+    /** The short names of the table, by what they stand for. */
+    private final Map<String, String> names = new LinkedHashMap<>();
+
+    private Optional<SnapshotStore> store = Optional.empty();
+
+    @Test
+    void eachCommandChoosesWhatTheTableSays() throws IOException {
+        Files.write(directory.resolve("file.db"), new DatabaseImage(BackupCase.keysAt(7), 0).toBytes());
+        for (GroupCase group : GroupCase.values()) {
+            group.createData(directory.resolve(group.name()));
+        }
+        StringBuilder table = new StringBuilder(LEGEND);
+        for (BackupCase backup : BackupCase.values()) {
+            use(backup);
+            table.append("\n[").append(nameOf(backup)).append("]\n");
+            COMMANDS.forEach(command -> table.append(rows(command, List.of(GroupCase.values()))));
+            COMMANDS_WITH_URL.forEach(command -> table.append(rows(command, List.of(GroupCase.LOST))));
+        }
+        if (Boolean.getBoolean("choices.write")) {
+            Files.writeString(TABLE, table);
+        }
+        assertIterableEquals(Files.readAllLines(TABLE), table.toString().lines().toList());
+    }
+
+    private void use(BackupCase backup) throws IOException {
+        Path location = directory.resolve("stores").resolve(backup.name());
+        store = Optional.of(backup.create(location)).filter(any -> backup != BackupCase.NO_LOCATION);
+        names.clear();
+        names.put("file://" + location + "/etcd", "URL");
+        names.put(directory.resolve("file.db").toString(), "FILE");
+        LongStream.of(10, 20, 32).forEach(it -> names.put(BackupCase.idOf(it).toString(), "s" + it));
+    }
+
+    private static String nameOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** One row for each result, with the groups that have it. */
+    private String rows(String command, List<GroupCase> groups) {
+        Map<String, List<String>> byResult = groups.stream()
+                .collect(Collectors.groupingBy(
+                        group -> shorten(run(command, group), group),
+                        LinkedHashMap::new,
+                        Collectors.mapping(ChoiceTableTest::nameOf, Collectors.toList())));
+        return byResult.entrySet().stream()
+                .map(it -> String.format(
+                        Locale.ROOT, "%-42s | %s: %s\n", command, String.join(" ", it.getValue()), it.getKey()))
+                .collect(Collectors.joining());
+    }
+
+    private String shorten(String result, GroupCase group) {
+        String text = result.replace(directory.resolve(group.name()) + "/", "");
+        for (Map.Entry<String, String> name : names.entrySet()) {
+            text = text.replace(name.getKey(), name.getValue());
+        }
+        return text;
+    }
+
+    private String run(String command, GroupCase group) {
+        Path data = directory.resolve(group.name());
+        RestorePorts ports = group.ports(data, store);
+        Restore.Target target = new Restore.Target(
+                data,
+                new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
+                Samples.policy(Policy.Role.MEMBER, false));
+        Restore.Request request = parse(command.replace("export ", ""));
+        try {
+            if (command.startsWith("export ")) {
+                try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
+                    return "revision "
+                            + new Export(ports, TOOL, target, request, scratch.path())
+                                    .make()
+                                    .revision();
+                }
+            }
+            try (Restore restore = new Restore(ports, TOOL, target, request)) {
+                RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
+                return plan.data().name() + "@" + plan.data().version().revision()
+                        + plan.choice()
+                                .limit(plan.data())
+                                .map(it -> ", limit " + it)
+                                .orElse("");
+            }
+        } catch (CommandFailed e) {
+            return "exit " + e.exitCode().code() + adviceOf(e);
+        } catch (IOException e) {
+            return "exit " + ExitCode.of(e).code();
+        }
+    }
+
+    private static String adviceOf(CommandFailed refusal) {
+        return refusal instanceof AdvisedRefusal advised
+                ? advised.advice().on().map(it -> ", on " + it).orElse("")
+                        + advised.advice().toString().replace("etcd-aws snapshot restore", " ->")
+                : "";
+    }
+
+    private Restore.Request parse(String command) {
+        List<String> words = List.of(command.split(" "));
+        String source = names.entrySet().stream()
+                .filter(it -> it.getValue().equals(words.get(0)))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(words.get(0));
+        return new Restore.Request(
+                source,
+                SnapshotLocations.parseArgument(source),
+                momentIn(words),
+                Optional.empty(),
+                words.contains("--replace"),
+                words.contains("--accept-data-loss"),
+                !words.contains("asks"),
+                Duration.ZERO);
+    }
+
+    private static Moment momentIn(List<String> words) {
+        if (words.contains("--at")) {
+            return Moment.at(Instant.parse(words.get(2)));
+        }
+        if (!words.contains("--revision")) {
+            return Moment.LATEST;
+        }
+        String[] parts = words.get(2).split("@", -1);
+        long revision = Long.parseLong(parts[0]);
+        return parts.length == 1
+                ? Moment.atRevision(revision)
+                : Moment.atRevision(revision, ClusterId.parseHex(parts[1]));
+    }
+}
