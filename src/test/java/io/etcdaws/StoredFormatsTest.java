@@ -18,6 +18,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceNote;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.WantedData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -86,6 +87,22 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"data:latest", "data:1d8b128c07eb4f51:56"})
+    void writesTheWantedDataOfARestoreAfterThePredecessorAndForgetsItWhenTheClusterServes(String word) {
+        ClusterId old = ClusterId.parseHex("1d8b128c07eb4f51");
+        WantedData wanted = word.endsWith("56") ? WantedData.at(old, 56) : WantedData.LATEST;
+        String released = "replacing 818f7b88da5a214f on i-00000003 replaces " + old;
+        ClusterTag tag = ClusterTag.parse(released).withWanted(Optional.of(wanted));
+
+        assertEquals(released + " " + word, tag.toString());
+        assertEquals(tag, ClusterTag.parse(tag.toString()));
+        // Earlier versions pass the word on as if it named a replaced cluster.
+        assertEquals(
+                tag.served(ClusterId.parseHex(tag.cluster())),
+                ClusterTag.parse("818f7b88da5a214f replaces " + old + " " + word));
+    }
+
+    @ParameterizedTest
     @CsvSource({"10,", "11, i-00000002"})
     void readsTheLimitOfARestoreAndWritesTheSameText(int line, @Nullable String newerOn) throws IOException {
         String text =
@@ -93,7 +110,8 @@ class StoredFormatsTest {
         String old = "1d8b128c07eb4f51";
         var limit = new RevisionLimit(
                 ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new));
-        var restore = new PendingRestore(new InstanceId("i-00000003"), List.of(), false, Optional.of(limit));
+        var restore = new PendingRestore(
+                new InstanceId("i-00000003"), List.of(), false, Optional.of(limit), Optional.empty());
         ClusterTag expected = new ClusterTag("818f7b88da5a214f", List.of(old), true, Optional.of(restore));
 
         assertEquals(expected, ClusterTag.parse(text));

@@ -48,12 +48,17 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
      * @param fenced the instances that have confirmed that they hold no old data
      * @param replace whether the operator wants it although a cluster serves
      * @param limit empty if the operator has given up whatever the nodes have
+     * @param wanted empty if no other node can name the data, such as a file, or if an earlier version restores
      */
     public record PendingRestore(
-            InstanceId on, List<InstanceId> fenced, boolean replace, Optional<RevisionLimit> limit) {
+            InstanceId on,
+            List<InstanceId> fenced,
+            boolean replace,
+            Optional<RevisionLimit> limit,
+            Optional<WantedData> wanted) {
 
         public PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
-            this(on, fenced, replace, Optional.empty());
+            this(on, fenced, replace, Optional.empty(), Optional.empty());
         }
 
         public PendingRestore {
@@ -66,7 +71,11 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         }
 
         private PendingRestore with(Optional<RevisionLimit> other) {
-            return new PendingRestore(on, fenced, replace, other);
+            return new PendingRestore(on, fenced, replace, other, wanted);
+        }
+
+        private PendingRestore wanting(Optional<WantedData> other) {
+            return new PendingRestore(on, fenced, replace, limit, other);
         }
 
         private static Optional<PendingRestore> parse(String text, boolean replace) {
@@ -82,7 +91,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         }
     }
 
-    /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all, and then the limit of a restore. */
+    /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all, then the wanted data of a restore, and then its limit. */
     public ClusterTag {
         List<String> kept = new ArrayList<>(
                 replaced.stream().distinct().filter(old -> !old.equals(cluster)).toList());
@@ -90,6 +99,9 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
             kept.remove(kept.size() - 1);
         }
         replaced = List.copyOf(kept);
+        if (restore.isPresent() && text(cluster, kept, forming, restore).length() > LONGEST) {
+            restore = restore.map(it -> it.wanting(Optional.empty()));
+        }
         if (restore.isPresent() && text(cluster, kept, forming, restore).length() > LONGEST) {
             restore = restore.map(it -> it.with(Optional.empty()));
         }
@@ -120,14 +132,19 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         List<String> words = at < 0
                 ? List.of()
                 : List.of(text.substring(at + REPLACES.length()).strip().split("\\p{javaWhitespace}+"));
-        List<String> replaced =
-                words.stream().filter(it -> RevisionLimit.parse(it).isEmpty()).toList();
+        List<String> replaced = words.stream()
+                .filter(it -> RevisionLimit.parse(it).isEmpty()
+                        && WantedData.parse(it).isEmpty())
+                .toList();
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
         if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {
             Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace)
                     .map(it -> it.with(words.stream()
                             .flatMap(word -> RevisionLimit.parse(word).stream())
+                            .findFirst()))
+                    .map(it -> it.wanting(words.stream()
+                            .flatMap(word -> WantedData.parse(word).stream())
                             .findFirst()));
             if (restore.isPresent()) {
                 return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);
@@ -190,7 +207,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         return new ClusterTag(cluster, replaced, forming, restore.map(it -> {
             Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
             return new PendingRestore(
-                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace(), it.limit());
+                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace(), it.limit(), it.wanted());
         }));
     }
 
@@ -201,6 +218,10 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
 
     public ClusterTag withLimit(Optional<RevisionLimit> limit) {
         return new ClusterTag(cluster, replaced, forming, restore.map(it -> it.with(limit)));
+    }
+
+    public ClusterTag withWanted(Optional<WantedData> wanted) {
+        return new ClusterTag(cluster, replaced, forming, restore.map(it -> it.wanting(wanted)));
     }
 
     /** With an instance whose data is newer than the restore may replace. */
@@ -224,6 +245,8 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         String state = restore.map(it -> it.replace() ? REPLACING : RESTORING).orElse(forming ? FORMING : "");
         List<String> words = new ArrayList<>(replaced);
         // Earlier versions take the first word for the predecessor, and drop the last words of a long tag.
+        restore.flatMap(PendingRestore::wanted)
+                .ifPresent(wanted -> words.add(Math.min(1, words.size()), wanted.toString()));
         restore.flatMap(PendingRestore::limit)
                 .ifPresent(limit -> words.add(Math.min(1, words.size()), limit.toString()));
         return state
