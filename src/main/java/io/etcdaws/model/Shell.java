@@ -1,15 +1,13 @@
 package io.etcdaws.model;
 
-import java.util.regex.Pattern;
+import io.etcdaws.model.advice.ShellCommand;
 
 /** Writes names into commands that an operator may paste into a shell. */
 public final class Shell {
-    private static final Pattern PLAIN = Pattern.compile("[\\w@%+:,./-][\\w@%+:,./=-]*");
-
     private Shell() {}
 
     /** One word that a shell does not expand. Plain names stay as they are. */
     public static String quote(String text) {
-        return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellCommand.quote(text);
     }
 }

@@ -1,20 +1,39 @@
 package io.etcdaws.platform;
 
-/** A command ended before it was done. The message says why and what to do. */
-public class CommandFailed extends Exception {
-    private final ExitCode exitCode;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 
-    public CommandFailed(ExitCode exitCode, String message) {
-        super(message);
+/** A command ended before it was done. The problem says why and what to do. */
+public class CommandFailed extends Exception implements Problem.Source {
+    private final ExitCode exitCode;
+    private final transient Problem problem;
+
+    public CommandFailed(ExitCode exitCode, Problem problem) {
+        super(problem.toString());
         this.exitCode = exitCode;
+        this.problem = problem;
+    }
+
+    public CommandFailed(ExitCode exitCode, String text, Fix fix) {
+        this(exitCode, new Problem(text, fix));
+    }
+
+    /** For a failure that needs no command. */
+    public CommandFailed(ExitCode exitCode, String message) {
+        this(exitCode, Problem.of(message));
     }
 
     public CommandFailed(ExitCode exitCode, Exception cause) {
-        super(cause.getMessage(), cause);
-        this.exitCode = exitCode;
+        this(exitCode, Problem.of(cause));
+        initCause(cause);
     }
 
     public ExitCode exitCode() {
         return exitCode;
+    }
+
+    @Override
+    public Problem problem() {
+        return problem;
     }
 }

@@ -6,7 +6,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 
 /** Writes records as JSON for programs. */
@@ -16,11 +19,19 @@ public final class Json {
     private static final JsonSerializer<Instant> MOMENTS =
             (moment, type, context) -> new JsonPrimitive(moment.toString());
 
+    private static final JsonSerializer<Problem> PROBLEMS =
+            (problem, type, context) -> context.serialize(new ShownProblem(
+                    problem.text(), problem.fix().toString(), problem.fix().shown()));
+
+    /** The fix is there twice: as text for people, and as steps for programs. */
+    private record ShownProblem(String text, String fix, List<Fix.Shown> steps) {}
+
     private static final Gson GSON = new GsonBuilder()
             .setPrettyPrinting()
             .disableHtmlEscaping()
             .registerTypeHierarchyAdapter(Enum.class, NAMES)
             .registerTypeAdapter(Instant.class, MOMENTS)
+            .registerTypeAdapter(Problem.class, PROBLEMS)
             .create();
 
     private Json() {}

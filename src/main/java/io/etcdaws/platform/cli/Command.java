@@ -7,6 +7,9 @@ import java.util.List;
 public interface Command {
     Usage usage();
 
+    /** Checks that the options and arguments fit together. It runs before {@link #run}, and reads nothing but the command line. */
+    default void check(Invocation invocation) throws Misuse {}
+
     /** Does the work, and returns what is printed. An expected failure is a {@link CommandFailed} or an {@link IOException}. */
     Report run(Session session) throws Exception;
 

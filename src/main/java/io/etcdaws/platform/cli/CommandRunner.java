@@ -1,6 +1,9 @@
 package io.etcdaws.platform.cli;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
@@ -28,17 +31,16 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             format = invocation.output();
             Report report = run(invocation);
             ExitCode code = print(report, format);
-            report.problem().ifPresent(why -> log().error("{} (exit code {})", why, code.code()));
+            report.problem().ifPresent(why -> log().error("{}", why.withRemark("exit code " + code.code())));
             return code;
         } catch (Misuse e) {
-            return refuse(
-                    Passwords.hidden(String.valueOf(e.getMessage())) + " (see "
-                            + parser.command().usage().fullName() + " --help)",
-                    format);
+            Problem misuse = new Problem(
+                    Passwords.hidden(e.problem().text()), e.problem().fix());
+            return refuse(misuse.withRemark("see " + parser.command().usage().fullName() + " --help"), format);
         } catch (ConfigurationException e) {
-            return refuse("configuration error: " + e.getMessage(), format);
+            return refuse(Problem.of("configuration error: " + e.getMessage()), format);
         } catch (InvalidPathException e) {
-            return refuse("'" + e.getInput() + "': " + TypedPath.NOT_ENCODABLE, format);
+            return refuse(Problem.of("'" + e.getInput() + "': " + TypedPath.NOT_ENCODABLE), format);
         } catch (Exception | Error e) {
             if (AtExit.hasBegun()) {
                 return ExitCode.FAILED; // A signal has cancelled the command, and decides the exit code.
@@ -71,6 +73,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
                     "etcd-aws " + Version.read() + " (commit " + Version.commit() + ")",
                     new TreeMap<>(Map.of("version", Version.read(), "commit", Version.commit())));
         }
+        command.check(invocation);
         invocation.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
         try (Session session = new Session(invocation, commands, environment, terminal)) {
             return command.run(session);
@@ -79,7 +82,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         } catch (CredentialsException e) {
             return failed(ExitCode.CONFIGURATION, e);
         } catch (EtcdException e) {
-            return Report.NOTHING.failing(ExitCode.ETCD_REFUSED, e.detail() + adviceFor(e));
+            return Report.NOTHING.failing(ExitCode.ETCD_REFUSED, problemOf(e));
         } catch (AwsFailure e) {
             return failed(ExitCode.AWS, e);
         } catch (IOException e) {
@@ -87,18 +90,20 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         }
     }
 
-    private static String adviceFor(EtcdException failure) {
+    private static Problem problemOf(EtcdException failure) {
         return failure.kind() == EtcdException.Kind.CONNECTION_REFUSED
-                ? ". No etcd listens there. Run etcd-aws status to see why, and what to do"
-                : "";
+                ? new Problem(
+                        failure.detail() + ". No etcd listens there",
+                        Fix.of("see why, and what to do", OwnCommand.STATUS))
+                : Problem.of(failure.detail());
     }
 
     private static Report failed(ExitCode code, Exception failure) {
-        return Report.NOTHING.failing(code, String.valueOf(failure.getMessage()));
+        return Report.NOTHING.failing(code, Problem.of(failure));
     }
 
     /** Without the log, which may not be configured yet. */
-    private ExitCode refuse(String why, OutputFormat format) {
+    private ExitCode refuse(Problem why, OutputFormat format) {
         terminal.errors().println("etcd-aws: " + why);
         return print(Report.NOTHING.failing(ExitCode.CONFIGURATION, why), format);
     }

@@ -1,8 +1,23 @@
 package io.etcdaws.platform.cli;
 
-/** The command line is wrong. The message is one line, and a hint at the command's help is added to it. */
-public final class Misuse extends Exception {
-    public Misuse(String problem) {
-        super(problem);
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+
+/** The command line is wrong. The text is one line, and a hint at the command's help is added to it. */
+public final class Misuse extends Exception implements Problem.Source {
+    private final transient Problem problem;
+
+    public Misuse(String text) {
+        this(text, Fix.NONE);
+    }
+
+    public Misuse(String text, Fix fix) {
+        super(new Problem(text, fix).toString());
+        this.problem = new Problem(text, fix);
+    }
+
+    @Override
+    public Problem problem() {
+        return problem;
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.platform.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.files.FileErrors;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
  * @param text whole lines; may be empty
  * @param problem why the command fails although it has a result; the log gets it
  */
-public record Report(String text, JsonElement json, ExitCode exitCode, Optional<String> problem) {
+public record Report(String text, JsonElement json, ExitCode exitCode, Optional<Problem> problem) {
     /** Of a command that has printed all that it has to say. */
     public static final Report NOTHING = new Report("", new JsonObject(), ExitCode.DONE, Optional.empty());
 
@@ -36,11 +37,15 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
     }
 
     public Report failing(ExitCode code, String why) {
+        return failing(code, Problem.of(why));
+    }
+
+    public Report failing(ExitCode code, Problem why) {
         return new Report(text, json, code, Optional.of(why));
     }
 
     public Report failing(IOException failure) {
-        return failing(ExitCode.of(failure), FileErrors.describe(failure));
+        return failing(ExitCode.of(failure), FileErrors.problem(failure));
     }
 
     /** Adds a line to the text, and the field {@code warning} to the JSON, which must be an object. */
@@ -65,7 +70,8 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
         }
         JsonElement document = json.deepCopy();
         if (document instanceof JsonObject object && problem.isPresent()) {
-            object.addProperty("error", problem.get());
+            object.addProperty("error", problem.get().toString());
+            object.add("steps", Json.tree(problem.get().fix().shown()));
             object.addProperty("exitCode", exitCode.code());
         }
         return Json.text(document);

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.files;
 
+import io.etcdaws.model.advice.Problem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -16,6 +17,11 @@ public final class FileErrors {
         return bare && ((FileSystemException) failure).getReason() == null
                 ? failure.getMessage() + ": " + reason(failure)
                 : String.valueOf(failure.getMessage());
+    }
+
+    /** The file and the reason, and the fix if the failure knows it. */
+    public static Problem problem(IOException failure) {
+        return failure instanceof Problem.Source source ? source.problem() : Problem.of(describe(failure));
     }
 
     /** Only the reason. */

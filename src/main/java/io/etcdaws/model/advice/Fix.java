@@ -1,0 +1,133 @@
+package io.etcdaws.model.advice;
+
+import io.etcdaws.model.aws.InstanceId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an operator can do, step by step. This is the only type that prints commands, each alone on its line so that it can be pasted.
+ * The printed text may end with a command, so nothing may be appended to it.
+ */
+public record Fix(List<Step> steps) {
+    public static final Fix NONE = new Fix(List.of());
+
+    /**
+     * One or more sentences without the last period, and the command that they introduce.
+     *
+     * @param on the instance to run the command on, unless it is this one
+     */
+    public record Step(String text, Optional<ShellCommand> command, Optional<InstanceId> on) {}
+
+    /**
+     * A step as JSON shows it.
+     *
+     * @param command the line for a shell
+     * @param words the program and its arguments
+     */
+    public record Shown(
+            String text,
+            @Nullable String command,
+            @Nullable List<String> words,
+            @Nullable String on) {}
+
+    public static Fix of(String text) {
+        return NONE.then(text);
+    }
+
+    public static Fix of(String text, ShellCommand command) {
+        return NONE.then(text, command);
+    }
+
+    /** For a command that must run on another instance. */
+    public static Fix on(InstanceId instance, String text, ShellCommand command) {
+        return new Fix(List.of(new Step(text, Optional.of(command), Optional.of(instance))));
+    }
+
+    /** Reads what another process has shown. */
+    public static Fix from(List<Shown> shown) {
+        return new Fix(shown.stream()
+                .map(it -> new Step(
+                        it.text(),
+                        Optional.ofNullable(it.words()).map(Words::new),
+                        Optional.ofNullable(it.on()).flatMap(InstanceId::fromName)))
+                .toList());
+    }
+
+    public Fix then(String text) {
+        return then(new Fix(List.of(new Step(text, Optional.empty(), Optional.empty()))));
+    }
+
+    public Fix then(String text, ShellCommand command) {
+        return then(new Fix(List.of(new Step(text, Optional.of(command), Optional.empty()))));
+    }
+
+    public Fix then(Fix later) {
+        return new Fix(Stream.concat(steps.stream(), later.steps.stream()).toList());
+    }
+
+    /** Continues the first sentence after these words, such as "Otherwise ". */
+    public Fix after(String words) {
+        List<Step> all = new ArrayList<>(steps);
+        Step first = steps.get(0);
+        all.set(0, new Step(words + first.text(), first.command(), first.on()));
+        return new Fix(List.copyOf(all));
+    }
+
+    public Fix withEachCommand(UnaryOperator<ShellCommand> change) {
+        return new Fix(steps.stream()
+                .map(it -> new Step(it.text(), it.command().map(change), it.on()))
+                .toList());
+    }
+
+    public boolean isEmpty() {
+        return steps.isEmpty();
+    }
+
+    public List<ShellCommand> commands() {
+        return steps.stream().flatMap(it -> it.command().stream()).toList();
+    }
+
+    public List<Shown> shown() {
+        return steps.stream()
+                .map(it -> new Shown(
+                        it.text(),
+                        it.command().map(ShellCommand::line).orElse(null),
+                        it.command().map(ShellCommand::words).orElse(null),
+                        it.on().map(InstanceId::toString).orElse(null)))
+                .toList();
+    }
+
+    /** Each step but the first begins with a capital letter. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        String sentences = "";
+        for (Step step : steps) {
+            boolean isFirst = lines.isEmpty() && sentences.isEmpty();
+            sentences += (sentences.isEmpty() ? "" : ". ") + (isFirst ? step.text() : capitalized(step.text()));
+            if (step.command().isPresent()) {
+                lines.add(sentences + step.on().map(it -> ". Run on " + it).orElse("") + ":");
+                lines.add("  " + step.command().get().line());
+                sentences = "";
+            }
+        }
+        if (!sentences.isEmpty()) {
+            lines.add(sentences);
+        }
+        return lines;
+    }
+
+    private static String capitalized(String text) {
+        // A name such as etcd keeps its spelling.
+        boolean isWord = text.matches("(?s)(?!etcd)[a-z]+[ ,;].*");
+        return isWord ? Character.toUpperCase(text.charAt(0)) + text.substring(1) : text;
+    }
+
+    @Override
+    public String toString() {
+        return String.join("\n", lines());
+    }
+}

@@ -1,0 +1,68 @@
+package io.etcdaws.model.advice;
+
+import java.time.Instant;
+import java.util.List;
+
+/** The commands of etcd-aws that messages advise. {@code AdvisedCommandsTest} gives each of them to the parser. */
+public final class OwnCommand {
+    /** The first word of each. */
+    public static final String PROGRAM = "etcd-aws";
+
+    public static final ShellCommand STATUS = own("status");
+    public static final ShellCommand DOCTOR = own("doctor");
+    public static final ShellCommand PLAN = own("plan");
+    public static final ShellCommand USAGE = own("usage");
+    public static final ShellCommand ONCE = own("--once");
+    public static final ShellCommand RESUME = own("resume");
+    public static final ShellCommand DEFRAG = own("defrag");
+    public static final ShellCommand RESTART_ETCD = own("restart-etcd");
+    public static final ShellCommand RESTART_ETCD_DRY_RUN = own("restart-etcd --dry-run");
+    public static final ShellCommand RENEW_CERTIFICATES = own("certificates renew");
+    public static final ShellCommand IAM_POLICY = own("iam-policy");
+    public static final ShellCommand IAM_POLICY_FOR_SNAPSHOTS = own("iam-policy snapshots");
+    public static final ShellCommand SAVE_SNAPSHOT = own("snapshot save");
+    public static final ShellCommand LIST_SNAPSHOTS = own("snapshot list");
+    public static final ShellCommand VERIFY_SNAPSHOT = own("snapshot verify");
+    public static final ShellCommand BOOTSTRAP = own("snapshot bootstrap");
+
+    /** Without options, it loses nothing or refuses. */
+    public static final ShellCommand RESTORE_LATEST = own("snapshot restore latest");
+
+    private OwnCommand() {}
+
+    public static ShellCommand forceNewCluster(String lostCluster) {
+        return own("--once --force-new-cluster", lostCluster);
+    }
+
+    public static ShellCommand listSnapshotsAsOf(Instant time) {
+        return own("snapshot list --as-of", time);
+    }
+
+    public static ShellCommand listSnapshotsFrom(String url) {
+        return own("snapshot list --from", url);
+    }
+
+    public static ShellCommand historyOf(String key) {
+        return own("history", key);
+    }
+
+    public static ShellCommand historyOfNamespace(String namespace) {
+        return own("history --namespace", namespace);
+    }
+
+    public static ShellCommand setQuota(long bytes) {
+        return own("setup --again --etcd-set", "ETCD_QUOTA_BACKEND_BYTES=" + bytes);
+    }
+
+    /** Passes on the configuration file of the running command. Commands of other programs stay as they are. */
+    public static ShellCommand withConfiguration(ShellCommand command, String file) {
+        List<String> words = command.words();
+        boolean readsIt = words.get(0).equals(PROGRAM)
+                && !List.of("setup", "certificates", "iam-policy").contains(words.get(1));
+        return readsIt ? new Words(words).and("--config", file) : command;
+    }
+
+    private static ShellCommand own(String beginning, Object... values) {
+        return Words.of(PROGRAM + " " + beginning, values);
+    }
+}

@@ -1,0 +1,80 @@
+package io.etcdaws.model.advice;
+
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
+
+/** The commands of other programs that messages advise. */
+public final class ToolCommand {
+    public static final ShellCommand START_ETCD = Words.of("systemctl start etcd");
+    public static final ShellCommand RESTART_ETCD = Words.of("systemctl restart etcd");
+    public static final ShellCommand START_PERIODIC_MODE = Words.of("systemctl start etcd-aws");
+    public static final ShellCommand STOP_PERIODIC_MODE = Words.of("systemctl stop etcd-aws");
+    public static final ShellCommand RESTART_PERIODIC_MODE = Words.of("systemctl restart etcd-aws");
+
+    public static final ShellCommand LOG_OF_ETCD = Words.of("journalctl -u etcd");
+    public static final ShellCommand LOG_OF_PERIODIC_MODE = Words.of("journalctl -u etcd-aws");
+    public static final ShellCommand BOTH_LOGS = Words.of("journalctl -u etcd -u etcd-aws");
+
+    public static final ShellCommand DISARM_ALARMS = Words.of("etcdctl alarm disarm");
+
+    /** Deletes the history of all keys, up to the revision that etcd has when the command runs. */
+    public static final ShellCommand COMPACT = new Script(
+            "etcdctl compact $(etcdctl endpoint status -w fields | awk '/\"Revision\"/ { print $3; exit }') --physical");
+
+    private ToolCommand() {}
+
+    /** A line that needs a shell. */
+    private record Script(String line) implements ShellCommand {
+        @Override
+        public List<String> words() {
+            return List.of("sh", "-c", line);
+        }
+    }
+
+    public static ShellCommand removeMember(MemberId member) {
+        return Words.of("etcdctl member remove", member);
+    }
+
+    public static ShellCommand delete(String file) {
+        return Words.of("rm", file);
+    }
+
+    public static ShellCommand startInstances(List<InstanceId> instances) {
+        return Words.of("aws ec2 start-instances --instance-ids", instances.toArray());
+    }
+
+    public static ShellCommand replaceInstance(InstanceId instance) {
+        return Words.of("aws autoscaling terminate-instance-in-auto-scaling-group --instance-id", instance)
+                .and("--no-should-decrement-desired-capacity");
+    }
+
+    public static ShellCommand attachInstance(String group, InstanceId instance) {
+        return ofGroup("attach-instances", group).and("--instance-ids", instance);
+    }
+
+    public static ShellCommand setCapacity(String group, int capacity) {
+        return ofGroup("set-desired-capacity", group).and("--desired-capacity", capacity);
+    }
+
+    public static ShellCommand showActivities(String group) {
+        return ofGroup("describe-scaling-activities", group);
+    }
+
+    public static ShellCommand addHook(String group, String hook, Transition transition) {
+        return ofGroup("put-lifecycle-hook", group)
+                .and("--lifecycle-hook-name", hook)
+                .and("--lifecycle-transition", "autoscaling:EC2_INSTANCE_" + transition)
+                .and("--heartbeat-timeout", transition == Transition.LAUNCHING ? 1200 : 300);
+    }
+
+    public static ShellCommand enableVersioning(String bucket) {
+        return Words.of("aws s3api put-bucket-versioning --bucket", bucket)
+                .and("--versioning-configuration", "Status=Enabled");
+    }
+
+    private static Words ofGroup(String action, String group) {
+        return Words.of("aws autoscaling " + action + " --auto-scaling-group-name", group);
+    }
+}

@@ -1,0 +1,24 @@
+package io.etcdaws.platform;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import java.io.IOException;
+
+/** A failure of a file, a store or a program that knows its fix. */
+public final class IoProblem extends IOException implements Problem.Source {
+    private final transient Problem problem;
+
+    public IoProblem(String text, Fix fix) {
+        this(new Problem(text, fix));
+    }
+
+    public IoProblem(Problem problem) {
+        super(problem.toString());
+        this.problem = problem;
+    }
+
+    @Override
+    public Problem problem() {
+        return problem;
+    }
+}

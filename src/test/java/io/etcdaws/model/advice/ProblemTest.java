@@ -1,0 +1,47 @@
+package io.etcdaws.model.advice;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.model.aws.InstanceId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ProblemTest {
+    private static final Fix FIX = Fix.of("start etcd", ToolCommand.START_ETCD)
+            .then("wait a minute")
+            .then(Fix.on(new InstanceId("i-00000002"), "if it exits, delete the note", ToolCommand.delete("/a b")));
+
+    @Test
+    void printsEachCommandAloneOnItsLineAndTheRemarkBeforeTheFix() {
+        assertEquals(
+                """
+                etcd is stopped (exit code 7). To fix: start etcd:
+                  systemctl start etcd
+                Wait a minute. If it exits, delete the note. Run on i-00000002:
+                  rm '/a b'""",
+                new Problem("etcd is stopped", FIX).withRemark("exit code 7").toString());
+    }
+
+    @Test
+    void appendsNothingToTheCommandOfAQuotedProblem() {
+        Problem inner = new Problem("etcd is stopped", Fix.of("start it", ToolCommand.START_ETCD));
+
+        assertEquals(
+                """
+                the job failed: etcd is stopped. To fix: start it:
+                  systemctl start etcd
+                (exit code 7)
+                To fix: correct this""",
+                new Problem("the job failed: " + inner, Fix.of("correct this"))
+                        .withRemark("exit code 7")
+                        .toString());
+    }
+
+    @Test
+    void anotherProcessReadsTheSameStepsThatWereShown() {
+        assertEquals(FIX, Fix.from(FIX.shown()));
+        assertEquals(
+                new Fix.Shown("if it exits, delete the note", "rm '/a b'", List.of("rm", "/a b"), "i-00000002"),
+                FIX.shown().get(2));
+    }
+}
