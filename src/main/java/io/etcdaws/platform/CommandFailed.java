@@ -24,7 +24,9 @@ public class CommandFailed extends Exception implements Problem.Source {
     }
 
     public CommandFailed(ExitCode exitCode, Exception cause) {
-        this(exitCode, Problem.of(cause));
+        this(
+                exitCode,
+                cause instanceof Problem.Source it ? it.problem() : Problem.of(String.valueOf(cause.getMessage())));
         initCause(cause);
     }
 

@@ -12,10 +12,6 @@ public record Problem(String text, Fix fix) {
         return new Problem(text, Fix.NONE);
     }
 
-    public static Problem of(Throwable failure) {
-        return failure instanceof Source source ? source.problem() : of(String.valueOf(failure.getMessage()));
-    }
-
     /** Puts words before the text, such as "cannot save the snapshot: ". */
     public Problem after(String words) {
         return new Problem(words + text, fix);

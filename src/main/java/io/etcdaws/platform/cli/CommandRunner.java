@@ -78,7 +78,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         try (Session session = new Session(invocation, commands, environment, terminal)) {
             return command.run(session);
         } catch (CommandFailed e) {
-            return failed(e.exitCode(), e);
+            return Report.NOTHING.failing(e.exitCode(), e.problem());
         } catch (CredentialsException e) {
             return failed(ExitCode.CONFIGURATION, e);
         } catch (EtcdException e) {
@@ -99,7 +99,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
     }
 
     private static Report failed(ExitCode code, Exception failure) {
-        return Report.NOTHING.failing(code, Problem.of(failure));
+        return Report.NOTHING.failing(code, String.valueOf(failure.getMessage()));
     }
 
     /** Without the log, which may not be configured yet. */
