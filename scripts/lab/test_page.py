@@ -94,23 +94,19 @@ class PageTest(unittest.TestCase):
     def test_aCommandIsCodeThatIsCopiedWholeAndBreaksOnlyBetweenWords(self) -> None:
         terminate = "aws autoscaling terminate-instance-in-auto-scaling-group --instance-id i-1 --no-should-decrement-desired-capacity"
         compact = """etcdctl compact $(etcdctl endpoint status -w fields | awk '/"Revision"/ { print $3 }')"""
-        advice = {
-            f"replace the instance: {terminate}": [terminate],
-            f"delete the history: {compact}. Periodic mode then goes on": [compact],
-            "start etcd there (systemctl start etcd), or run etcd-aws doctor on that node": ["systemctl start etcd", "etcd-aws doctor"],
-            "run etcd-aws in periodic mode; see journalctl -u etcd -u etcd-aws": ["journalctl -u etcd -u etcd-aws"],
-            "etcd-aws snapshot restore '<b>a. b</b>' --replace": ["etcd-aws snapshot restore '<b>a. b</b>' --replace"],
-        }
-        shown = self.sandbox.browser.run(f"""import("./page.js").then((page) => {json.dumps(list(advice))}.map((text) => {{
+        commands = [terminate, compact, "etcd-aws snapshot restore '<b>a. b</b>' --replace"]
+        steps = [{"text": "Run etcd-aws in periodic mode"}, *({"text": "Then", "command": command} for command in commands)]
+        shown = self.sandbox.browser.run(f"""import("./page.js").then((page) => {{
           const element = document.body.appendChild(document.createElement("p"));
           element.style.width = "12rem";
-          page.setAdvice(element, text);
+          page.setAdvice(element, {json.dumps(steps)});
           const copied = [...element.querySelectorAll("code")].map((code) => (getSelection().selectAllChildren(code), String(getSelection())));
           const broken = [...element.querySelectorAll("code span")].filter((word) => word.getClientRects().length > 1).length;
           element.remove();
           return [element.textContent, copied, broken];
-        }}))""")
-        self.assertEqual([[text, commands, 0] for text, commands in advice.items()], shown)
+        }})""")
+        text = "Run etcd-aws in periodic mode. " + "".join(f"Then: {command}" for command in commands)
+        self.assertEqual([text, commands, 0], shown)
 
     def test_theNodesOwnPageSaysTheSame(self) -> None:
         address = re.findall(r"127\.\d+\.0\.\d+", self.sandbox.text())[0]

@@ -55,7 +55,9 @@ class ArchitectureTest {
             entry("proxy", List.of()),
             entry("health", List.of("proxy", "membership", "maintenance.rules", "backup")),
             entry("node", List.of("proxy.rules", "membership.rules", "backup.store")),
-            entry("sandbox", List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page")),
+            entry(
+                    "sandbox",
+                    List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page", "model.advice")),
             entry("startup", List.of("proxy", "membership", "maintenance", "backup", "health", "node", "sandbox")),
             entry("cli", List.of("startup")));
 

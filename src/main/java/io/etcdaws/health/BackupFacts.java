@@ -10,9 +10,13 @@ import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup.Stored;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings;
@@ -98,21 +102,24 @@ public record BackupFacts(
 
     /** Empty for a directory. */
     public static Optional<Check> checkVersioning(URI location, SnapshotStore store) {
-        String name = "bucket";
+        CheckName name = CheckName.BUCKET;
         return store.versions().map(versions -> {
             try {
                 return versions.areKept()
-                        ? new Check(name, "it keeps deleted and overwritten files as versions", Optional.empty())
+                        ? Check.passed(name, "it keeps deleted and overwritten files as versions")
                         : Check.warning(
                                 name,
                                 "it keeps no versions, so one node or one mistake can destroy all backups",
-                                "update the stack. For your own bucket, let noncurrent versions expire, and run: aws s3api put-bucket-versioning --bucket "
-                                        + location.getAuthority() + " --versioning-configuration Status=Enabled");
+                                Fix.of(
+                                        "update the stack. For your own bucket, let noncurrent versions expire, and run",
+                                        ToolCommand.enableVersioning(String.valueOf(location.getAuthority()))));
             } catch (IOException e) {
                 return Check.warning(
                         name,
                         "cannot tell whether it keeps versions: " + e.getMessage(),
-                        "update the stack, or allow what etcd-aws iam-policy snapshots prints");
+                        Fix.of(
+                                "update the stack. For your own role, allow what this command prints",
+                                OwnCommand.IAM_POLICY_FOR_SNAPSHOTS));
             }
         });
     }

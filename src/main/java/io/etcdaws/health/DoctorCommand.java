@@ -9,8 +9,12 @@ import io.etcdaws.health.rules.Upgrade;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -66,12 +70,12 @@ public final class DoctorCommand implements Query {
             Observation seen = health.seen();
             List<Check> checks = new ArrayList<>(health.checks());
             compareData(seen, cluster).ifPresent(compared -> {
-                checks.removeIf(earlier -> earlier.name().equals(compared.name()));
+                checks.removeIf(earlier -> earlier.name() == compared.name());
                 checks.add(compared);
             });
             boolean hasV2Keys = V2Keys.exist(session, seen);
             if (hasV2Keys) {
-                checks.add(Check.warning("v2 keys", V2Keys.FINDING, V2Keys.FIX));
+                checks.add(Check.warning(CheckName.V2_KEYS, V2Keys.FINDING, Fix.of(V2Keys.FIX)));
             }
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
@@ -84,7 +88,10 @@ public final class DoctorCommand implements Query {
         } catch (CredentialsException e) {
             return report(
                     UNOBSERVED,
-                    List.of(failed("certificates", e, "correct etcd.tls or etcd.password-file, and run this as root")));
+                    List.of(failed(
+                            CheckName.CERTIFICATES,
+                            e,
+                            Fix.of("correct etcd.tls or etcd.password-file, and run this as root"))));
         }
     }
 
@@ -101,26 +108,34 @@ public final class DoctorCommand implements Query {
         return switch (failure.exitCode()) {
             case METADATA ->
                 failed(
-                        "metadata",
+                        CheckName.METADATA,
                         failure,
-                        "enable the metadata service of the instance; in a container, its hop limit must be 2");
+                        Fix.of("enable the metadata service of the instance; in a container, its hop limit must be 2"));
             case GROUP ->
-                failed("group", failure, "attach the instance to its auto scaling group, or correct group.name");
-            case AWS -> failed("permissions", failure, Checkup.FIX_FOR_AWS);
-            default -> failed("node", failure, "see journalctl -u etcd -u etcd-aws");
+                failed(
+                        CheckName.GROUP,
+                        failure,
+                        Fix.of("attach the instance to its auto scaling group, or correct group.name"));
+            case AWS -> failed(CheckName.PERMISSIONS, failure, Checkup.FIX_FOR_AWS);
+            default -> failed(CheckName.NODE, failure, Fix.of("read the logs", ToolCommand.BOTH_LOGS));
         };
     }
 
-    private static Check failed(String name, Exception failure, String fix) {
-        return new Check(name, String.valueOf(failure.getMessage()), Optional.of(fix));
+    /** A failure that knows its own fix keeps it. */
+    private static Check failed(CheckName name, Exception failure, Fix fix) {
+        return failure instanceof Problem.Source source
+                        && !source.problem().fix().isEmpty()
+                ? Check.failed(name, source.problem())
+                : Check.failed(name, String.valueOf(failure.getMessage()), fix);
     }
 
     private static String text(List<Check> checks) {
         StringBuilder text = new StringBuilder();
         for (Check check : checks) {
-            String fix = check.fix().map(it -> ". To fix: " + it).orElse("");
-            String passed = fix.isEmpty() ? "ok    " : "warn  ";
-            text.append((check.holds() ? passed : "FAIL  ") + check.name() + ": " + check.finding() + fix + "\n");
+            String result = check.problem().map(Problem::toString).orElse(check.finding());
+            String passed = check.problem().isEmpty() ? "ok    " : "warn  ";
+            text.append((check.holds() ? passed : "FAIL  ") + check.name() + ": " + result.replace("\n", "\n      ")
+                    + "\n");
         }
         return text.toString();
     }
@@ -129,15 +144,23 @@ public final class DoctorCommand implements Query {
             String name,
             boolean ok,
             String finding,
-            @Nullable String fix) {}
+            @Nullable String fix,
+            @Nullable List<Fix.Shown> steps) {
+        static Line of(Check check) {
+            Optional<Fix> fix = check.problem().map(Problem::fix);
+            return new Line(
+                    check.name().toString(),
+                    check.holds(),
+                    check.finding(),
+                    fix.map(Fix::toString).orElse(null),
+                    fix.map(Fix::shown).orElse(null));
+        }
+    }
 
     private record Result(boolean ok, ClusterVerdict.Shown verdict, List<Line> checks) {}
 
     public static Report report(ClusterVerdict ofMembers, List<Check> checks) {
-        List<Line> lines = checks.stream()
-                .map(it ->
-                        new Line(it.name(), it.holds(), it.finding(), it.fix().orElse(null)))
-                .toList();
+        List<Line> lines = checks.stream().map(Line::of).toList();
         ClusterVerdict verdict = ofMembers.after(checks);
         return Report.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))
                 .withExitCode(verdict.fails() ? ExitCode.UNHEALTHY : ExitCode.DONE);

@@ -10,6 +10,7 @@ import io.etcdaws.health.rules.PeriodicState;
 import io.etcdaws.health.server.ManagementServer;
 import io.etcdaws.membership.peersfile.PeriodicLock;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.http.DirectHttp;
 import java.time.Duration;
@@ -22,7 +23,12 @@ import org.jspecify.annotations.Nullable;
 /** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
 public record PeriodicStatus(
         @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
-    record Shown(String kind, String message, String fix) {}
+    /** Earlier versions show no steps. */
+    record Shown(
+            String kind,
+            String message,
+            String fix,
+            @Nullable List<Fix.Shown> steps) {}
 
     /** Without those of a kind that this version does not know. */
     public Optional<List<Condition>> open() {
@@ -52,7 +58,8 @@ public record PeriodicStatus(
     private static Stream<Condition> parse(Shown shown) {
         return Stream.of(Condition.Kind.values())
                 .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
-                .map(kind -> new Condition(kind, shown.message(), shown.fix()));
+                .map(kind -> new Condition(
+                        kind, shown.message(), shown.steps() == null ? Fix.of(shown.fix()) : Fix.from(shown.steps())));
     }
 
     /** Tells from its lock why periodic mode has not answered. */

@@ -3,6 +3,8 @@ package io.etcdaws.health;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Option;
@@ -57,7 +59,7 @@ public final class StatusCommand implements Query {
         } catch (CommandFailed e) {
             // Clients do not depend on AWS.
             Routing routing = haproxy.orElseThrow(() -> e).routing(List.of());
-            return StatusReport.ofProxyAlone(routing).failing(e.exitCode(), String.valueOf(e.getMessage()));
+            return StatusReport.ofProxyAlone(routing).failing(e.exitCode(), e.problem());
         }
         // No check can change a verdict that fails, so it does not wait for AWS or the store.
         ClusterVerdict ofMembers = ClusterVerdict.of(seen);
@@ -87,8 +89,10 @@ public final class StatusCommand implements Query {
             throw elsewhere
                     ? new CommandFailed(
                             e.exitCode(),
-                            e.getMessage()
-                                    + ". On a machine outside the group, set AWS_REGION and run: etcd-aws status --group NAME")
+                            e.problem()
+                                    .then(Fix.of(
+                                            "on a machine outside the group, set AWS_REGION, and replace NAME with the name of the group",
+                                            OwnCommand.STATUS_OF_A_GROUP)))
                     : e;
         }
     }

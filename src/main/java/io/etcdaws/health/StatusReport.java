@@ -3,16 +3,17 @@ package io.etcdaws.health;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.Restorable;
 import io.etcdaws.health.page.Card;
-import io.etcdaws.health.page.Problem;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.Cards;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.ExitCode;
@@ -99,8 +100,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
     /** The text lacks its first line if the verdict is already printed. */
     Report report(boolean verdictIsPrinted) {
         List<Check> checks = new ArrayList<>(Checkup.of(seen, policy, facts));
-        routing.ifPresent(it ->
-                it.faults().forEach(fault -> checks.add(new Check("proxy", fault.text(), Optional.of(fault.fix())))));
+        routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(Check.failed(CheckName.PROXY, fault))));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
@@ -114,7 +114,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
                 routing.orElse(null),
-                Problem.in(checks));
+                Check.problemsIn(checks));
         return Report.of(lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
                 .withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
     }
@@ -122,7 +122,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
     /** For a proxy that cannot see the group. */
     static Report ofProxyAlone(Routing routing) {
         List<String> lines = new ArrayList<>(lines(routing));
-        routing.faults().forEach(it -> lines.addAll(List.of("- " + it.text(), "  To fix: " + it.fix())));
+        routing.faults().forEach(it -> lines.addAll(lines(it)));
         return Report.of(lines, Map.of("proxy", routing));
     }
 
@@ -196,11 +196,16 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
         if (!result.problems().isEmpty()) {
             lines.addAll(List.of("", "Needs attention:"));
         }
-        result.problems().forEach(it -> lines.addAll(List.of("- " + it.text(), "  To fix: " + it.fix())));
+        result.problems().forEach(it -> lines.addAll(lines(it)));
         // Others choose the names of members and the reason of a pause.
         return lines.stream()
                 .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"))
                 .toList();
+    }
+
+    private static List<String> lines(Problem problem) {
+        Stream<String> fix = problem.fix().after("To fix: ").lines().stream().map(line -> "  " + line);
+        return Stream.concat(Stream.of("- " + problem.text()), fix).toList();
     }
 
     private static List<String> lines(Routing routing) {

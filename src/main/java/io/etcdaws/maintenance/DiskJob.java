@@ -6,6 +6,8 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -88,7 +90,8 @@ public record DiskJob(JobParts parts, OwnDisk disk) implements Job<DiskJob.State
         } catch (IOException e) {
             Condition failed = JobFailure.failed(
                     NAME, "cannot delete what a failed defragmentation has left: " + FileErrors.describe(e));
-            return Optional.of(new Condition(failed.kind(), failed.message(), "on this node, run etcd-aws defrag"));
+            return Optional.of(new Condition(
+                    failed.kind(), failed.message(), Fix.of("defragment again on this node", OwnCommand.DEFRAG)));
         }
         return Optional.empty();
     }

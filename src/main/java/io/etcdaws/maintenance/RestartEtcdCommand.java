@@ -46,7 +46,8 @@ public final class RestartEtcdCommand implements Change<MaintenancePlan> {
         if (session.invocation().has(UNLESS_PAUSED) && seen.pause().isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    "etcd is not restarted, because " + seen.pause().get().describe() + ". To fix: " + Pause.TO_END);
+                    "etcd is not restarted, because " + seen.pause().get().describe(),
+                    Pause.TO_END);
         }
         return new MaintenancePlan(RollingRestart.next(seen, EtcdRestart.startTimes(session, seen)), seen);
     }

@@ -103,7 +103,7 @@ public final class ClusterAccess {
         run.reconciler().tell(new Reconciler.Observe(answer));
         // The first round may have ended the plan before the request arrived.
         Observation seen = CompletableFuture.anyOf(answer, run.end()).join() instanceof RunResult end
-                ? end.observation().orElseThrow(() -> new CommandFailed(end.exitCode(), end.message()))
+                ? end.observation().orElseThrow(() -> new CommandFailed(end.exitCode(), end.outcome()))
                 : answer.join();
         last = Optional.of(seen);
         hasCredentials = true;

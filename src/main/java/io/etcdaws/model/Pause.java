@@ -1,5 +1,7 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.InstanceId;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +24,7 @@ public record Pause(Instant from, Instant until, String by, String reason, List<
     public static final String TAG = "etcd-aws:pause";
     public static final String CONFIRMATION_TAG = "etcd-aws:pause-seen";
     public static final Duration LONGEST = Duration.ofDays(7);
-    public static final String TO_END = "when the work is done, run: etcd-aws resume";
+    public static final Fix TO_END = Fix.of("when the work is done, end the pause", OwnCommand.RESUME);
 
     /** A tag has 256 characters. */
     private static final int MOST_CONFIRMATIONS = 24;

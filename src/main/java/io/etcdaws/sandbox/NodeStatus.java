@@ -1,7 +1,8 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.health.page.Problem;
 import io.etcdaws.health.page.RecordingView;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,9 +23,9 @@ record NodeStatus(
     static final NodeStatus NONE = new NodeStatus(List.of(), null, List.of(), null);
 
     record ReportedDecision(
-            String why, List<String> evidence, @Nullable String fix) {}
+            String why, List<String> evidence, @Nullable List<Fix.Shown> steps) {}
 
-    record ReportedCondition(String kind, String message, String fix) {}
+    record ReportedCondition(String kind, String message, List<Fix.Shown> steps) {}
 
     /** Identified by its number, because the reported times may change. */
     record ReportedRound(
@@ -60,9 +61,9 @@ record NodeStatus(
         Stream<Problem> found = conditions.stream()
                 // The sandbox reports a frozen etcd itself, with its own command.
                 .filter(it -> !it.kind().equals("etcd-hangs"))
-                .map(it -> new Problem(it.message(), it.fix()));
+                .map(it -> new Problem(it.message(), Fix.from(it.steps())));
         Stream<Problem> waiting = Stream.ofNullable(decision)
-                .map(it -> new Problem(it.why(), Objects.toString(it.fix(), "")))
+                .map(it -> new Problem(it.why(), Fix.from(Objects.requireNonNullElse(it.steps(), List.of()))))
                 .filter(problem -> stuck && !problem.fix().isEmpty());
         return Stream.concat(found, waiting);
     }

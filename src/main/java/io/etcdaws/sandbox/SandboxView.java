@@ -4,10 +4,11 @@ import io.etcdaws.health.page.Card;
 import io.etcdaws.health.page.Card.Move;
 import io.etcdaws.health.page.Event;
 import io.etcdaws.health.page.Headline;
-import io.etcdaws.health.page.Problem;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.page.View;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.time.Instant;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The state as the web page shows it. */
 final class SandboxView {
     private static final Problem ALL_LOST = new Problem(
-            "all instances with etcd's data are gone", "restore a snapshot on one node; the others join it");
+            "all instances with etcd's data are gone", Fix.of("restore a snapshot on one node; the others join it"));
 
     private final long run = System.currentTimeMillis();
     private SandboxState state = SandboxState.EMPTY;
@@ -103,13 +104,13 @@ final class SandboxView {
     private static Stream<Problem> fault(NodeState node) {
         int number = node.instance().number();
         if (node.isolated()) {
-            return Stream.of(
-                    new Problem(node.name() + " is isolated", "choose Reconnect on its card, or type: heal " + number));
+            return Stream.of(new Problem(
+                    node.name() + " is isolated", Fix.of("choose Reconnect on its card, or type: heal " + number)));
         }
         return node.etcd().filter(EtcdState.HANGS::equals).stream()
                 .map(it -> new Problem(
                         "etcd on " + node.name() + " is frozen",
-                        "choose More, Resume etcd on its card, or type: resume " + number));
+                        Fix.of("choose More, Resume etcd on its card, or type: resume " + number)));
     }
 
     private Card card(NodeState node) {

@@ -20,21 +20,18 @@ export function set(target, values) {
 
 export const setText = (element, text) => set(element, { textContent: text });
 
-// A command begins with a program and one of its words. It ends with its sentence, or before a word that no command has.
-const PROGRAM = /(?:etcd-aws (?:--|snapshot|status|resume|doctor|defrag|plan|setup|restart-etcd|certificates|history|undo)|etcdctl |aws (?:autoscaling|ec2|ssm|cloudformation) |systemctl |journalctl -)/;
-const ARGUMENTS = /(?:\$\([^)]*\)|'[^']*'|(?![.,;:](?: |$)| \(| (?:and|or|on|if|to|as|says|shows|there|first)\b(?!\S*[-=]))[^)])*/;
-const COMMAND = new RegExp(`(?<![\\w/-])(${PROGRAM.source}${ARGUMENTS.source})`);
-
-/** Sets a text whose commands are code. Their lines break only between words, and one click selects a command. */
-export function setAdvice(element, text) {
-  if (element.textContent === text) return;
+/** Shows the steps of a fix. A command is code: its lines break only between words, and one click selects it. */
+export function setAdvice(element, steps) {
+  const shown = JSON.stringify(steps);
+  if (element.dataset.steps === shown) return;
+  element.dataset.steps = shown;
   const word = (textContent) => Object.assign(document.createElement("span"), { textContent });
-  element.replaceChildren(...text.split(COMMAND).map((part, index) => {
-    if (index % 2 === 0) return part;
+  element.replaceChildren(...steps.flatMap((step) => {
+    if (!step.command) return [`${step.text}. `];
     const code = document.createElement("code");
     code.className = "command";
-    code.append(...part.split(/( )/).map((each) => (each === " " ? each : word(each))));
-    return code;
+    code.append(...step.command.split(/( )/).map((each) => (each === " " ? each : word(each))));
+    return [`${step.text}${step.on ? `. Run on ${step.on}` : ""}: `, code, document.createElement("br")];
   }));
 }
 
@@ -85,7 +82,7 @@ function drawHead(view, now) {
   setText($("detail"), view.detail);
   list($("problems"), "problem", view.problems, (problem) => problem.text, (element, problem) => {
     fill(element, problem);
-    setAdvice(element.querySelector(".advice"), problem.fix);
+    setAdvice(element.querySelector(".advice"), problem.steps);
   });
   set(document, { title: `${view.answer.text} – ${view.title}` });
 }

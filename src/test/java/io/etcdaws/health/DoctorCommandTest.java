@@ -41,7 +41,7 @@ class DoctorCommandTest {
         "METADATA, metadata, enable the metadata service",
         "GROUP, group, attach the instance",
         "AWS, permissions, correct this",
-        "ETCD_REFUSED, node, see journalctl"
+        "ETCD_REFUSED, node, read the logs"
     })
     void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
         List<Check> checks = List.of(DoctorCommand.failed(new CommandFailed(code, "no answer")));

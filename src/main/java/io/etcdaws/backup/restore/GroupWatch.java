@@ -38,9 +38,7 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
 
     static void refuse(Optional<Refuse> refusal) throws CommandFailed {
         if (refusal.isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    refusal.get().reason().why() + "; " + refusal.get().fix());
+            throw new CommandFailed(ExitCode.REFUSED, refusal.get().problem());
         }
     }
 

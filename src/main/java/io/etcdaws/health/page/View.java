@@ -3,7 +3,10 @@ package io.etcdaws.health.page;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonSerializer;
 import com.google.gson.annotations.SerializedName;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.platform.Json;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,11 @@ public record View(
         List<Card> cards,
         @Nullable RecordingView recording,
         List<Event> events) {
-    private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
+    private static final Gson GSON = new GsonBuilder()
+            .disableHtmlEscaping()
+            .registerTypeAdapter(
+                    Problem.class, (JsonSerializer<Problem>) (problem, type, context) -> Json.tree(problem))
+            .create();
 
     public JsonObject toJson() {
         return GSON.toJsonTree(this).getAsJsonObject();

@@ -5,13 +5,15 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.health.rules.Checkup.Stored;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /** Checks the snapshots, the recorded changes and the restore drill. */
 record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist list) {
@@ -20,18 +22,18 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
     void checkBackups() {
         Stored stored = facts.stored();
         if (!stored.isKnownTo(role)) {
-            for (String name : List.of("snapshots", "changes", "restore drill")) {
+            for (CheckName name : List.of(CheckName.SNAPSHOTS, CheckName.CHANGES, CheckName.RESTORE_DRILL)) {
                 list.add(stored.problem()
-                        .map(
-                                why -> new Check(
-                                        name,
-                                        "cannot check the backup: " + why,
-                                        Optional.of(
-                                                "let this machine use the store; see docs/networks.md and etcd-aws iam-policy snapshots")))
+                        .map(why -> Check.failed(
+                                name,
+                                "cannot check the backup: " + why,
+                                Fix.of(
+                                        "let this machine use the store. For the network, see docs/networks.md. For the permissions, run",
+                                        OwnCommand.IAM_POLICY_FOR_SNAPSHOTS)))
                         .orElseGet(() -> Check.warning(
                                 name,
                                 "this machine does not know where the backup is",
-                                "ask a member, or set ETCD_AWS_SNAPSHOT_LOCATION as on the members")));
+                                Fix.of("set ETCD_AWS_SNAPSHOT_LOCATION as on the members"))));
             }
             return;
         }
@@ -39,10 +41,12 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             reportNoSnapshot();
         }
-        stored.orphaned().ifPresent(earlier -> list.fail("snapshots", earlier.finding(), earlier.fix()));
-        list.end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
+        stored.orphaned().ifPresent(earlier -> list.fail(CheckName.SNAPSHOTS, earlier.finding(), earlier.fix()));
         list.end(
-                "changes",
+                CheckName.SNAPSHOTS,
+                backups.newest().map(id -> "the newest is " + id).orElse(""));
+        list.end(
+                CheckName.CHANGES,
                 stored.recording()
                         .map(RecordingHealth::summary)
                         .orElse("no recording was found; it needs snapshots, periodic mode and changes.interval"));
@@ -51,22 +55,21 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
             String finding = drill == null
                     ? "no snapshot was ever restored in a drill"
                     : "no snapshot was restored in a drill since " + drill;
-            list.fail("restore drill", finding, "etcd-aws snapshot verify");
+            list.fail(CheckName.RESTORE_DRILL, finding, Fix.of("run a drill", OwnCommand.VERIFY_SNAPSHOT));
         }
-        list.end("restore drill", drill == null ? "none is due yet" : "the last one was good, on " + drill);
+        list.end(CheckName.RESTORE_DRILL, drill == null ? "none is due yet" : "the last one was good, on " + drill);
     }
 
     private void reportNoSnapshot() {
-        String save = (seen.peers(PeerState.Serving.class).findAny().isEmpty() ? "when etcd answers again: " : "")
-                + "etcd-aws snapshot save";
+        String when = seen.peers(PeerState.Serving.class).findAny().isEmpty() ? "when etcd answers again, " : "";
+        Fix save = Fix.of(when + "save a snapshot", OwnCommand.SAVE_SNAPSHOT);
         facts.stored()
                 .loss()
                 .ifPresentOrElse(
                         loss -> list.fail(
-                                "snapshots",
+                                CheckName.SNAPSHOTS,
                                 "the snapshots of this cluster are gone, but the bucket has old versions. " + loss,
-                                save + ". " + BackupLoss.TO_READ + ", run: etcd-aws snapshot list --as-of "
-                                        + loss.since()),
-                        () -> list.fail("snapshots", "this cluster has no snapshot yet", save));
+                                save.then(BackupLoss.TO_READ + ", run", OwnCommand.listSnapshotsAsOf(loss.since()))),
+                        () -> list.fail(CheckName.SNAPSHOTS, "this cluster has no snapshot yet", save));
     }
 }

@@ -1,15 +1,70 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.model.CheckName;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
-/** The result of one check of {@code etcd-aws doctor}. It has a fix only if it fails or warns. A warning holds. */
-public record Check(String name, String finding, Optional<String> fix, boolean holds) {
+/** The result of one check of {@code etcd-aws doctor}. */
+public sealed interface Check {
+    CheckName name();
 
-    public Check(String name, String finding, Optional<String> fix) {
-        this(name, finding, fix, fix.isEmpty());
+    String finding();
+
+    /** Empty if it has passed. */
+    Optional<Problem> problem();
+
+    /** Whether it has passed, or only warns. */
+    boolean holds();
+
+    static Check passed(CheckName name, String finding) {
+        return new Passed(name, finding);
     }
 
-    public static Check warning(String name, String finding, String fix) {
-        return new Check(name, finding, Optional.of(fix), true);
+    static Check failed(CheckName name, Problem problem) {
+        return new Found(name, problem, false);
+    }
+
+    static Check failed(CheckName name, String finding, Fix fix) {
+        return failed(name, new Problem(finding, fix));
+    }
+
+    static Check warning(CheckName name, String finding, Fix fix) {
+        return new Found(name, new Problem(finding, fix), true);
+    }
+
+    /** Of the checks that fail or warn, each once. Those about the cluster come first. */
+    static List<Problem> problemsIn(List<Check> checks) {
+        return checks.stream()
+                .sorted(Comparator.comparing(check -> check.name() != CheckName.CLUSTER))
+                .flatMap(check -> check.problem().stream())
+                .distinct()
+                .toList();
+    }
+
+    record Passed(CheckName name, String finding) implements Check {
+        @Override
+        public Optional<Problem> problem() {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean holds() {
+            return true;
+        }
+    }
+
+    record Found(CheckName name, Problem found, boolean holds) implements Check {
+        @Override
+        public String finding() {
+            return found.text();
+        }
+
+        @Override
+        public Optional<Problem> problem() {
+            return Optional.of(found);
+        }
     }
 }

@@ -2,11 +2,12 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.advice.Fix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Collects the results of a {@link Checkup}, and puts each condition under its check. */
@@ -33,7 +34,8 @@ final class Checklist {
             case BAD_DATA, TAG_REFUSED -> conditions.stream().noneMatch(it -> it.kind() == open.kind());
             case DRILL_SKIPPED -> !facts.wasDrilledWithin(BETWEEN_DRILLS);
             default ->
-                Set.of("jobs", "disk", DataComparison.NAME).contains(open.kind().check());
+                Set.of(CheckName.JOBS, CheckName.DISK, CheckName.SAME_DATA)
+                        .contains(open.kind().check());
         };
     }
 
@@ -41,34 +43,39 @@ final class Checklist {
         checks.add(check);
     }
 
-    void fail(String name, String finding, String fix) {
+    /** For a fix that has no command. */
+    void fail(CheckName name, String finding, String fix) {
+        fail(name, finding, Fix.of(fix));
+    }
+
+    void fail(CheckName name, String finding, Fix fix) {
         // An expired certificate makes healthy nodes look unreachable or lost.
-        boolean mayFollow = Set.of("nodes", "cluster").contains(name)
+        boolean mayFollow = Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)
                 && facts.certificates().values().stream().anyMatch(facts.now()::isAfter);
         String first = mayFollow
                 ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
                 : "";
-        checks.add(new Check(name, finding, Optional.of(first + fix)));
+        checks.add(Check.failed(name, finding, fix.after(first)));
     }
 
-    void reportConditions(String name) {
+    void reportConditions(CheckName name) {
         conditions.stream()
-                .filter(condition -> condition.kind().check().equals(name))
+                .filter(condition -> condition.kind().check() == name)
                 .forEach(condition -> fail(name, condition.message(), condition.fix()));
     }
 
-    void unknownWithoutEtcd(String name) {
+    void unknownWithoutEtcd(CheckName name) {
         fail(name, "some checks cannot run while etcd does not answer", "correct the other problems first");
     }
 
     /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
-    void end(String name, String finding) {
-        end(new Check(name, finding, Optional.empty()));
+    void end(CheckName name, String finding) {
+        end(Check.passed(name, finding));
     }
 
     void end(Check otherwise) {
         reportConditions(otherwise.name());
-        if (checks.stream().noneMatch(check -> check.name().equals(otherwise.name()))) {
+        if (checks.stream().noneMatch(check -> check.name() == otherwise.name())) {
             checks.add(otherwise);
         }
     }

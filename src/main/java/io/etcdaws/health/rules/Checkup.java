@@ -5,8 +5,11 @@ import io.etcdaws.backup.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -21,8 +24,9 @@ import java.util.Set;
 /** Examines this node and its cluster, for {@code doctor}, {@code status} and the page. What is unknown is never ok. */
 public final class Checkup {
     /** A failure of AWS brings its own advice, and only some failures are about permissions. */
-    public static final String FIX_FOR_AWS =
-            "correct this. For the network, see docs/networks.md. For the permissions of a node, run: etcd-aws iam-policy";
+    public static final Fix FIX_FOR_AWS = Fix.of(
+            "correct this. For the network, see docs/networks.md. For the permissions of a node, run",
+            OwnCommand.IAM_POLICY);
 
     /**
      * Facts that a round does not observe.
@@ -108,9 +112,9 @@ public final class Checkup {
         etcd.checkDatabase();
         new BackupChecks(seen, facts, policy.role(), list).checkBackups();
         facts.periodic().fault().ifPresent(list::add);
-        facts.periodic().open().ifPresent(any -> list.end("jobs", "none has failed or stalled"));
+        facts.periodic().open().ifPresent(any -> list.end(CheckName.JOBS, "none has failed or stalled"));
         facts.stored().bucket().ifPresent(list::add);
-        list.reportConditions(DataComparison.NAME);
+        list.reportConditions(CheckName.SAME_DATA);
         return list.checks();
     }
 }

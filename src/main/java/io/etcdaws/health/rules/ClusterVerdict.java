@@ -143,7 +143,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
     public ClusterVerdict after(List<Check> checks) {
         return after(
                 !checks.stream().allMatch(Check::holds),
-                checks.stream().anyMatch(it -> it.fix().isPresent()));
+                checks.stream().anyMatch(it -> it.problem().isPresent()));
     }
 
     public ClusterVerdict after(boolean problem, boolean warning) {

@@ -1,16 +1,17 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Optional;
 
 /** The check of {@code etcd-aws doctor} that all voters have the same data. */
 public final class DataComparison {
-    static final String NAME = "same data";
 
     private DataComparison() {}
 
@@ -18,21 +19,20 @@ public final class DataComparison {
     public static Check of(Comparison comparison, ClusterView view) {
         Optional<Condition> difference = comparison.condition();
         if (difference.isPresent()) {
-            return new Check(NAME, difference.get().message(), difference.map(Condition::fix));
+            return Check.failed(CheckName.SAME_DATA, difference.get().problem());
         }
         List<Member> agreeing = comparison.majority();
         boolean complete = view.voters().stream()
                 .allMatch(voter -> agreeing.contains(voter) || !(view.stateOf(voter) instanceof PeerState.Serving));
         return complete && !agreeing.isEmpty()
-                ? new Check(
-                        NAME,
+                ? Check.passed(
+                        CheckName.SAME_DATA,
                         agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
-                                + comparison.readings().get(0).point(),
-                        Optional.empty())
-                : new Check(
-                        NAME,
+                                + comparison.readings().get(0).point())
+                : Check.failed(
+                        CheckName.SAME_DATA,
                         "not all voters could be compared: " + String.join("; ", comparison.evidence()),
-                        Optional.of(
+                        Fix.of(
                                 "let all members serve with one version of etcd, open port 2380 between the nodes, and run this again"));
     }
 }

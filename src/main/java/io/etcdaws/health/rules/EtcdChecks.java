@@ -5,17 +5,19 @@ import io.etcdaws.maintenance.rules.Defragmentation;
 import io.etcdaws.membership.rules.advice.MissingQuorum;
 import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Checks the members, their versions and their databases. */
@@ -26,66 +28,73 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
             if (state instanceof Serving serving) {
                 if (!serving.healthy() && !serving.database().corrupt()) {
                     list.fail(
-                            "nodes", instance.id() + " is not connected to a quorum", NodeFault.fixFor(instance, seen));
+                            CheckName.NODES,
+                            instance.id() + " is not connected to a quorum",
+                            NodeFault.fixFor(instance, seen));
                 }
                 serving.members().stream()
                         .filter(other -> isIsolated(serving, other))
                         .forEach(other -> list.fail(
-                                "nodes",
+                                CheckName.NODES,
                                 instance.id() + " has no connection to " + other,
                                 "open port 2380 between the two, in both directions"));
             } else {
-                list.fail("nodes", instance.id() + " " + state.describe(), toBringBack(instance, state));
+                list.fail(CheckName.NODES, instance.id() + " " + state.describe(), toBringBack(instance, state));
             }
         }
-        list.end("nodes", "etcd on each node answers this one, and is connected to the others");
+        list.end(CheckName.NODES, "etcd on each node answers this one, and is connected to the others");
         if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
             UnreadableMembers.in(seen)
                     .ifPresentOrElse(
                             running -> list.fail(
-                                    "cluster", "etcd runs, but this node cannot read its state", UnreadableMembers.FIX),
-                            () -> list.fail("cluster", "no member of a cluster answers", toStartMembers()));
+                                    CheckName.CLUSTER,
+                                    "etcd runs, but this node cannot read its state",
+                                    UnreadableMembers.FIX),
+                            () -> list.fail(CheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
         }
         ClusterVerdict verdict = ClusterVerdict.of(seen);
         reportVoters(verdict);
         if (verdict.level() == ClusterVerdict.Level.DOWN) {
-            list.end(new Check(
-                    "cluster",
+            list.end(Check.failed(
+                    CheckName.CLUSTER,
                     "the cluster accepts no writes, as far as this machine can see",
-                    Optional.of("correct the other problems first")));
+                    Fix.of("correct the other problems first")));
         } else {
-            list.end("cluster", "it has quorum");
+            list.end(CheckName.CLUSTER, "it has quorum");
         }
         checkVersions();
     }
 
     /** A restore keeps etcd stopped on all nodes. */
-    private String toBringBack(Instance instance, PeerState state) {
+    private Fix toBringBack(Instance instance, PeerState state) {
         return seen.restoringNode()
                 .filter(any -> state instanceof NotServing)
                 .map(MissingQuorum::toFinishRestoreOn)
                 .orElseGet(() -> NodeFault.fixFor(instance, seen));
     }
 
-    private String toStartMembers() {
+    private Fix toStartMembers() {
         if (seen.restoringNode().isPresent()) {
             return MissingQuorum.toFinishRestoreOn(seen.restoringNode().get());
         }
         ClusterVerdict verdict = ClusterVerdict.of(seen);
         if (ClusterVerdict.mayServeUnread(seen) || verdict.equals(ClusterVerdict.HANGING)) {
-            return "correct the other problems first, because an etcd that cannot be read may still be a member";
+            return Fix.of(
+                    "correct the other problems first, because an etcd that cannot be read may still be a member");
         }
         if (verdict.equals(ClusterVerdict.NO_CLUSTER) && !seen.dataDirectory().holdsData()) {
-            return "wait while the nodes form a cluster. To see the next step, run on a node: etcd-aws plan";
+            return Fix.of("wait while the nodes form a cluster. To see the next step, run on a node", OwnCommand.PLAN);
         }
         if (seen.group().mayHoldData().isEmpty()) {
-            return "let the group launch instances, and run on one of them: " + MissingQuorum.RESTORE;
+            return Fix.of("let the group launch instances, and run on one of them", OwnCommand.RESTORE_LATEST);
         }
         if (seen.dataDirectory().lacksGoodData() && MissingQuorum.isAlone(seen)) {
-            return "no node has good data, so run on this node: " + MissingQuorum.RESTORE;
+            return Fix.of("no node has good data, so run on this node", OwnCommand.RESTORE_LATEST);
         }
-        return (seen.peers(NotServing.class).findAny().isPresent() ? "start etcd on" : "correct the problems of")
-                + " the nodes that have its data. If there are none: " + MissingQuorum.RESTORE;
+        String step = seen.peers(NotServing.class).findAny().isPresent() ? "start etcd on" : "correct the problems of";
+        return Fix.of(
+                step + " the nodes that have its data. If there are none, restore the cluster",
+                OwnCommand.RESTORE_LATEST);
     }
 
     /** Gives the verdict a reason and a fix, if no other check does. */
@@ -93,13 +102,15 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         boolean explained = !list.allHold() || verdict.level() == ClusterVerdict.Level.DOWN;
         if (verdict.fails() && !explained) {
             list.fail(
-                    "cluster",
+                    CheckName.CLUSTER,
                     "not all members are healthy voters",
-                    "wait while a node joins or leaves. To see the next step, run: etcd-aws plan");
+                    Fix.of("wait while a node joins or leaves. To see the next step, run", OwnCommand.PLAN));
         } else if (verdict.level() == ClusterVerdict.Level.WARNING
                 && seen.group().desiredInstances() == 1) {
             list.add(Check.warning(
-                    "cluster", "the cluster stops if one instance fails", "give the group three instances"));
+                    CheckName.CLUSTER,
+                    "the cluster stops if one instance fails",
+                    Fix.of("give the group three instances")));
         }
     }
 
@@ -118,14 +129,14 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         versions.stream()
                 .filter(version -> !Defragmentation.isSafe(version))
                 .forEach(version -> list.fail(
-                        "versions",
+                        CheckName.VERSIONS,
                         "etcd " + version
                                 + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
                         "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
         if (versions.isEmpty()) {
-            list.unknownWithoutEtcd("versions");
+            list.unknownWithoutEtcd(CheckName.VERSIONS);
         }
-        list.end("versions", "etcd " + String.join(", ", versions));
+        list.end(CheckName.VERSIONS, "etcd " + String.join(", ", versions));
     }
 
     void checkDatabase() {
@@ -137,16 +148,23 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         if (facts.quota().isPresent()
                 && largest > Database.SHORT * facts.quota().getAsLong()) {
             list.fail(
-                    "database",
+                    CheckName.DATABASE,
                     "it has " + largest / 1_000_000 + " of at most "
                             + facts.quota().getAsLong() / 1_000_000 + " MB",
-                    (defragmentationHelps() ? "etcd-aws defrag. If that is not enough, " : "")
-                            + "etcd-aws usage shows what fills it; see \"The database is nearly full\" in docs/alerts.md");
+                    toMakeRoom());
         }
         if (seen.etcdVersions().isEmpty()) {
-            list.unknownWithoutEtcd("database");
+            list.unknownWithoutEtcd(CheckName.DATABASE);
         }
-        list.end("database", "it has " + largest / 1_000_000 + " MB");
+        list.end(CheckName.DATABASE, "it has " + largest / 1_000_000 + " MB");
+    }
+
+    private Fix toMakeRoom() {
+        Fix usage = Fix.of("see what fills it", OwnCommand.USAGE)
+                .then("see \"The database is nearly full\" in docs/alerts.md");
+        return defragmentationHelps()
+                ? Fix.of("defragment it", OwnCommand.DEFRAG).then(usage.after("if that is not enough, "))
+                : usage;
     }
 
     private boolean defragmentationHelps() {

@@ -3,10 +3,14 @@ package io.etcdaws.health.rules;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.membership.rules.OwnData;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import java.time.Duration;
@@ -21,46 +25,51 @@ record MachineChecks(Observation seen, Facts facts, Checklist list) {
     void checkCertificates() {
         facts.certificates()
                 .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
-                        .ifPresent(expires -> list.fail("certificates", expires.message(), expires.fix())));
-        list.end("certificates", facts.certificates().isEmpty() ? "none are used" : "none expires soon");
+                        .ifPresent(expires -> list.fail(CheckName.CERTIFICATES, expires.message(), expires.fix())));
+        list.end(CheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon");
     }
 
     void checkMachine() {
         facts.clockOff()
                 .filter(off -> off.abs().compareTo(MOST_CLOCK_OFF) > 0)
-                .ifPresent(
-                        off -> list.fail(
-                                "clock",
-                                "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
-                                "start a time service on all nodes: timedatectl set-ntp true. If it runs, check that it reaches its time server"));
+                .ifPresent(off -> list.fail(
+                        CheckName.CLOCK,
+                        "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
+                        Fix.of("start a time service on all nodes", ToolCommand.START_TIME_SERVICE)
+                                .then("if it runs, check that it reaches its time server")));
         if (facts.clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
-            list.unknownWithoutEtcd("clock");
+            list.unknownWithoutEtcd(CheckName.CLOCK);
         }
-        list.end("clock", facts.clockOff().isPresent() ? "it agrees with another node's" : "there is no other node");
+        list.end(
+                CheckName.CLOCK,
+                facts.clockOff().isPresent() ? "it agrees with another node's" : "there is no other node");
         if (facts.diskFree().isEmpty()) {
             list.fail(
-                    "disk",
+                    CheckName.DISK,
                     "cannot tell how much of the disk is free",
                     "run this as root, and set etcd.data-dir to the directory that etcd uses");
         }
         if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
             list.fail(
-                    "disk",
+                    CheckName.DISK,
                     "less than 10 % of the disk with etcd's data is free",
-                    "delete member.old-* in etcd's data directory, or enlarge the volume");
+                    "delete member.old-* in etcd's data directory. If that is not enough, enlarge the volume");
         }
         if (facts.slowWrites().orElse(0) > MOST_SLOW_WRITES) {
             list.fail(
-                    "disk",
+                    CheckName.DISK,
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
                     "see \"The disk is slow\" in docs/alerts.md");
         }
         if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
-            list.fail("disk", "etcd does not report its write latency", "let this node read /metrics of its etcd");
+            list.fail(
+                    CheckName.DISK,
+                    "etcd does not report its write latency",
+                    "let this node read /metrics of its etcd");
         } else if (facts.slowWrites().isEmpty()) {
-            list.unknownWithoutEtcd("disk");
+            list.unknownWithoutEtcd(CheckName.DISK);
         }
-        list.end("disk", "it is fast enough and has space");
+        list.end(CheckName.DISK, "it is fast enough and has space");
     }
 
     void checkData() {
@@ -68,25 +77,33 @@ record MachineChecks(Observation seen, Facts facts, Checklist list) {
         Optional<InstanceId> copied =
                 seen.dataDirectory().copiedFrom(seen.self().id());
         if (copied.isPresent()) {
-            list.fail("data", "it was copied from " + copied.get(), OwnData.fixOfCopy("instance " + copied.get()));
+            list.fail(
+                    CheckName.DATA,
+                    "it was copied from " + copied.get(),
+                    OwnData.fixOfCopy("instance " + copied.get()));
         } else if (seen.dataDirectory().content() == DataDirectory.Content.WITHOUT_LOG) {
-            list.fail("data", Describe.ownData(seen.dataDirectory()), OwnData.FIX_WITHOUT_LOG);
+            list.fail(CheckName.DATA, Describe.ownData(seen.dataDirectory()), OwnData.FIX_WITHOUT_LOG);
         } else if (seen.dataDirectory().isEmpty()) {
             list.fail(
-                    "data",
+                    CheckName.DATA,
                     Describe.ownData(seen.dataDirectory()),
                     seen.ownEtcd() instanceof Serving
-                            ? "set etcd.data-dir to the directory that etcd uses"
-                            : "this node gets data when it joins a cluster. To see its next step, run: etcd-aws plan");
+                            ? Fix.of("set etcd.data-dir to the directory that etcd uses")
+                            : Fix.of(
+                                    "this node gets data when it joins a cluster. To see its next step, run",
+                                    OwnCommand.PLAN));
         } else if (onDisk.isEmpty()) {
             list.fail(
-                    "data",
+                    CheckName.DATA,
                     Describe.ownData(seen.dataDirectory()),
                     "run this as root, and set etcd.data-dir to the directory that etcd uses");
         } else if (seen.ownEtcd() instanceof Serving serving
                 && !serving.self().equals(onDisk.get().member())) {
-            list.fail("data", "etcd on this node uses other data", "set etcd.data-dir to the directory that etcd uses");
+            list.fail(
+                    CheckName.DATA,
+                    "etcd on this node uses other data",
+                    "set etcd.data-dir to the directory that etcd uses");
         }
-        list.end("data", Describe.ownData(seen.dataDirectory()));
+        list.end(CheckName.DATA, Describe.ownData(seen.dataDirectory()));
     }
 }

@@ -1,8 +1,10 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Policy;
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,8 +17,6 @@ public record PeriodicState(boolean runs, Optional<List<Condition>> open, Option
     /** The node runs only one-shot mode, or this machine looks at the group from outside. */
     public static final PeriodicState NOT_USED = new PeriodicState(false, Optional.empty(), Optional.empty());
 
-    private static final String NAME = "periodic mode";
-
     public static PeriodicState running(Optional<List<Condition>> open) {
         return new PeriodicState(true, open, Optional.empty());
     }
@@ -28,17 +28,21 @@ public record PeriodicState(boolean runs, Optional<List<Condition>> open, Option
                 : "its list of members is not updated";
         return failed(
                 "periodic mode has ended on this node, so " + effect,
-                "systemctl start etcd-aws. If it ends again, see: journalctl -u etcd-aws. If this node is meant to run only --once, run: rm "
-                        + Shell.quote(lockFile));
+                Fix.of("start it", ToolCommand.START_PERIODIC_MODE)
+                        .then("if it ends again, read its log", ToolCommand.LOG_OF_PERIODIC_MODE)
+                        .then(
+                                "if this node is meant to run only --once, delete a file instead",
+                                ToolCommand.delete(lockFile)));
     }
 
     public static PeriodicState silent(String address) {
         return failed(
                 "periodic mode on this node does not answer at " + address,
-                "if that lasts a minute: systemctl restart etcd-aws");
+                Fix.of("if that lasts a minute, restart it", ToolCommand.RESTART_PERIODIC_MODE));
     }
 
-    private static PeriodicState failed(String finding, String fix) {
-        return new PeriodicState(false, Optional.empty(), Optional.of(new Check(NAME, finding, Optional.of(fix))));
+    private static PeriodicState failed(String finding, Fix fix) {
+        return new PeriodicState(
+                false, Optional.empty(), Optional.of(Check.failed(CheckName.PERIODIC_MODE, finding, fix)));
     }
 }

@@ -1,11 +1,12 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Finds what stands in the way of an upgrade of etcd to another minor version. */
@@ -41,8 +42,8 @@ public final class Upgrade {
                     "migrate or delete them; see \"Upgrade from etcd 2\" in docs/upgrades.md");
         }
         if (upgrade.checks.isEmpty()) {
-            upgrade.checks.add(new Check(
-                    "upgrade", "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md", Optional.empty()));
+            upgrade.checks.add(
+                    Check.passed(CheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
         }
         return upgrade.checks;
     }
@@ -89,6 +90,6 @@ public final class Upgrade {
     }
 
     private void fail(String finding, String fix) {
-        checks.add(new Check("upgrade", finding, Optional.of(fix)));
+        checks.add(Check.failed(CheckName.UPGRADE, finding, Fix.of(fix)));
     }
 }

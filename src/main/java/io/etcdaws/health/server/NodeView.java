@@ -3,7 +3,6 @@ package io.etcdaws.health.server;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.Restorable;
 import io.etcdaws.health.page.Headline;
-import io.etcdaws.health.page.Problem;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.rules.Check;
@@ -11,11 +10,14 @@ import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
@@ -71,10 +73,11 @@ final class NodeView {
     static List<Problem> withChecks(List<Problem> known, List<Check> checks, ClusterVerdict ofMembers) {
         boolean explained = ofMembers.fails() && !known.isEmpty();
         List<Check> more = checks.stream()
-                .filter(check -> !(explained && Set.of("nodes", "cluster").contains(check.name())))
+                .filter(check -> !(explained
+                        && Set.of(CheckName.NODES, CheckName.CLUSTER).contains(check.name())))
                 .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
                 .toList();
-        return Stream.concat(known.stream(), Problem.in(more).stream()).toList();
+        return Stream.concat(known.stream(), Check.problemsIn(more).stream()).toList();
     }
 
     /** Members that only their own instance or an operator can bring back. */
@@ -96,11 +99,11 @@ final class NodeView {
                 ? new Problem(
                         "etcd on " + instance.id() + " does not answer this node",
                         NodeFault.fixFor(instance, seen)
-                                + ". If that does not help, and another node's page says the same, replace the instance: aws autoscaling"
-                                + " terminate-instance-in-auto-scaling-group --instance-id " + instance.id()
-                                + " --no-should-decrement-desired-capacity")
+                                .then(
+                                        "if that does not help, and another node's page says the same, replace the instance",
+                                        ToolCommand.replaceInstance(instance.id())))
                 : new Problem(
                         "this node cannot query etcd on " + instance.id(),
-                        NodeFault.fixFor(instance, seen) + ". Do not terminate any instance");
+                        NodeFault.fixFor(instance, seen).then("do not terminate any instance"));
     }
 }

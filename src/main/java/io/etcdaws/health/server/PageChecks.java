@@ -2,7 +2,10 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.Check;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -45,7 +48,9 @@ public final class PageChecks {
     }
 
     private static List<Check> failed(Throwable failure) {
-        return List.of(
-                new Check("node", "the checks could not run: " + failure.getMessage(), Optional.of("etcd-aws doctor")));
+        return List.of(Check.failed(
+                CheckName.NODE,
+                "the checks could not run: " + failure.getMessage(),
+                Fix.of("run them yourself", OwnCommand.DOCTOR)));
     }
 }

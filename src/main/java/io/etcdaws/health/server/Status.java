@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.page.Headline;
-import io.etcdaws.health.page.Problem;
 import io.etcdaws.health.page.View;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.ClusterVerdict;
@@ -21,6 +20,9 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.Json;
@@ -169,19 +171,21 @@ public final class Status implements RoundListener {
     /** The worst first. */
     private List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        conditions.all().forEach(it -> problems.add(new Problem(it.message(), it.fix())));
+        conditions.all().forEach(it -> problems.add(it.problem()));
         observed.flatMap(Round::decision)
                 .filter(decision -> NodeView.needsHelp(decision, Headline.of(timeline.verdict())))
-                .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.fix())));
+                .ifPresent(it -> problems.add(it.problem()));
         // After a failed round, this may no longer be true.
         last.flatMap(Round::observation).map(NodeView::unhealthyVoters).ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())
-                .ifPresent(it -> problems.add(new Problem("the last round failed: " + it.result(), "etcd-aws doctor")));
+                .ifPresent(it -> problems.add(new Problem(
+                        "the last round failed: " + it.result(), Fix.of("find the cause", OwnCommand.DOCTOR))));
         problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
-                .ifPresent(text -> problems.add(new Problem(text, "correct it")));
+                .ifPresent(text -> problems.add(new Problem(text, Fix.of("correct it"))));
         notice().filter(it -> it.kind() != Notice.Kind.WARM_POOL)
                 .map(it -> "this instance is terminating: " + it.detail())
-                .ifPresent(text -> problems.add(new Problem(text, "wait for its replacement; it joins by itself")));
+                .ifPresent(text ->
+                        problems.add(new Problem(text, Fix.of("wait for its replacement; it joins by itself"))));
         return problems;
     }
 
@@ -224,7 +228,11 @@ public final class Status implements RoundListener {
     }
 
     private static JsonObject condition(Condition condition) {
-        JsonObject json = Json.tree(condition).getAsJsonObject();
+        JsonObject json = new JsonObject();
+        json.add("kind", Json.tree(condition.kind()));
+        json.addProperty("message", condition.message());
+        json.addProperty("fix", condition.fix().toString());
+        json.add("steps", Json.tree(condition.fix().shown()));
         OldNames.addToCondition(json);
         return json;
     }

@@ -24,7 +24,7 @@ public record DiskRoom(Map<MemberId, Long> measured, Set<MemberId> reported) {
     private static final long SPARE_BYTES = 8_000_000;
 
     private static final String FIX =
-            "delete member.old-* in etcd's data directory on that node, or enlarge its volume";
+            "delete member.old-* in etcd's data directory on that node. If that is not enough, enlarge its volume";
 
     public DiskRoom {
         measured = Map.copyOf(measured);

@@ -16,6 +16,7 @@ import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.Json;
 import java.util.stream.Stream;
@@ -88,7 +89,7 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     public DecisionJson on(HoldLifecycle hold) {
         return with("transition", Describe.name(hold.transition()))
                 .with("waitingFor", hold.waitingFor())
-                .with("fix", hold.fix());
+                .with(hold.fix());
     }
 
     @Override
@@ -98,12 +99,17 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
 
     @Override
     public DecisionJson on(Wait wait) {
-        return with("waitingFor", wait.waitingFor()).with("fix", wait.fix());
+        return with("waitingFor", wait.waitingFor()).with(wait.fix());
     }
 
     @Override
     public DecisionJson on(Refuse refuse) {
-        return with("fix", refuse.fix());
+        return with(refuse.fix());
+    }
+
+    private DecisionJson with(Fix fix) {
+        json.add("steps", Json.tree(fix.shown()));
+        return with("fix", fix.toString());
     }
 
     private DecisionJson with(String key, Object value) {

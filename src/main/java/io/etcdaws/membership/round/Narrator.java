@@ -9,6 +9,7 @@ import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.config.ChangeCommand;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -110,7 +111,7 @@ final class Narrator {
     /** Logs why a round failed, if that is new or was not logged for a while. */
     void logFailure(String why, Duration pause, Instant now) {
         if (obstacle.isDue(why, now)) {
-            log.error("{}; retrying in {}", why, Describe.duration(pause));
+            log.error("{}", Problem.of(why).withRemark("retrying in " + Describe.duration(pause)));
         }
     }
 

@@ -223,7 +223,7 @@ final class Rounds {
 
     Behavior<Command> endRun(RunResult result) {
         run.services().files().unlock();
-        outcome.complete(new RunResult(result.exitCode(), result.message(), observation, decision));
+        outcome.complete(new RunResult(result.exitCode(), result.outcome(), observation, decision));
         return Behaviors.stopped();
     }
 }

@@ -7,6 +7,8 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
 import java.time.Duration;
@@ -15,12 +17,21 @@ import java.util.Optional;
 /**
  * The result of a run, with what it saw and decided last.
  *
- * @param message what was done; or what failed, and how to fix it
+ * @param outcome what was done; or what failed, and how to fix it
  */
 public record RunResult(
-        ExitCode exitCode, String message, Optional<Observation> observation, Optional<Decision> decision) {
+        ExitCode exitCode, Problem outcome, Optional<Observation> observation, Optional<Decision> decision) {
     public RunResult(ExitCode exitCode, String message) {
-        this(exitCode, message, Optional.empty(), Optional.empty());
+        this(exitCode, Problem.of(message));
+    }
+
+    public RunResult(ExitCode exitCode, Problem outcome) {
+        this(exitCode, outcome, Optional.empty(), Optional.empty());
+    }
+
+    /** It may end with a command, so nothing may be appended to it. */
+    public String message() {
+        return outcome.toString();
     }
 
     static RunResult planned(Decision decision) {
@@ -45,7 +56,8 @@ public record RunResult(
 
     static RunResult timedOut(Duration timeout, Decision last, String doing) {
         if (last instanceof Wait wait && wait.until() == Until.SAFE) {
-            return new RunResult(ExitCode.REFUSED, after(timeout) + refused(wait.reason(), wait.fix()));
+            return new RunResult(
+                    ExitCode.REFUSED, refused(wait.reason(), wait.fix()).after(after(timeout)));
         }
         Reason reason = last.reason();
         String still = last instanceof Wait wait ? "waiting for " + wait.waitingFor() : doing;
@@ -59,9 +71,8 @@ public record RunResult(
         return "timed out after " + Describe.duration(timeout) + ": ";
     }
 
-    private static String refused(Reason reason, String fix) {
-        return reason.why() + " (rule " + reason.rule() + ")"
-                + (reason.evidence().isEmpty() ? "" : ". Seen: " + String.join("; ", reason.evidence()))
-                + ". To fix: " + fix;
+    private static Problem refused(Reason reason, Fix fix) {
+        Problem problem = new Problem(reason.why(), fix).withRemark("rule " + reason.rule());
+        return reason.evidence().isEmpty() ? problem : problem.and("Seen: " + String.join("; ", reason.evidence()));
     }
 }

@@ -16,8 +16,10 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.Shell;
 import io.etcdaws.model.Trial;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
@@ -81,9 +83,10 @@ public final class Conditions {
         String when = expiry.isBefore(now)
                 ? " expired on " + expiry + "; connections that need it fail"
                 : " expires on " + expiry + "; then nodes and clients cannot connect";
-        String fix = file.startsWith(OWN_CERTIFICATES + "/")
-                ? "etcd-aws certificates renew, as root on this node. If the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md"
-                : "replace that file, which etcd-aws does not renew";
+        Fix fix = file.startsWith(OWN_CERTIFICATES + "/")
+                ? Fix.of("renew it, as root on this node", OwnCommand.RENEW_CERTIFICATES)
+                        .then("if the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md")
+                : Fix.of("replace that file, which etcd-aws does not renew");
         return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix))
                 .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
@@ -119,7 +122,7 @@ public final class Conditions {
             add(
                     Kind.ETCD_HANGS,
                     "etcd on this node is running but does not answer",
-                    "if it does not recover within a minute, restart it: systemctl restart etcd");
+                    Fix.of("if it does not recover within a minute, restart it", ToolCommand.RESTART_ETCD));
         }
     }
 
@@ -156,7 +159,8 @@ public final class Conditions {
                         + (data.content() == DataDirectory.Content.EMPTY
                                 ? ""
                                 : ". " + finding + ", so its data is not touched"),
-                "correct the cause; see journalctl -u etcd. If it is the data, see \"A member has bad data\" in docs/runbooks.md");
+                Fix.of("correct the cause that etcd's log shows", ToolCommand.LOG_OF_ETCD)
+                        .then("if it is the data, see \"A member has bad data\" in docs/runbooks.md"));
     }
 
     private void reportCorruption() {
@@ -214,7 +218,9 @@ public final class Conditions {
                     "cluster " + view.id()
                             + " has no quorum, because members have new addresses: "
                             + String.join("; ", moved),
-                    "give the instances their old private addresses, or run on one node: " + MissingQuorum.RESTORE);
+                    Fix.of(
+                            "give the instances their old private addresses. If you cannot, restore the cluster on one node",
+                            OwnCommand.RESTORE_LATEST));
         }
     }
 
@@ -231,7 +237,7 @@ public final class Conditions {
             add(
                     Kind.FOREIGN_MEMBER,
                     member + " belongs to no instance",
-                    "if it should not be in the cluster: etcdctl member remove " + member.id());
+                    Fix.of("if it should not be in the cluster, remove it", ToolCommand.removeMember(member.id())));
             return;
         }
         Optional<InstanceId> instance =
@@ -243,9 +249,12 @@ public final class Conditions {
             add(
                     Kind.OUTSIDE_GROUP,
                     member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
-                    "nothing, if it is in the warm pool. Otherwise: aws autoscaling attach-instances --auto-scaling-group-name "
-                            + Shell.quote(group.name()) + " --instance-ids " + instance.get()
-                            + ". If it should leave the cluster: etcdctl member remove " + member.id());
+                    Fix.of(
+                                    "nothing, if it is in the warm pool. Otherwise attach it",
+                                    ToolCommand.attachInstance(group.name(), instance.get()))
+                            .then(
+                                    "if it should leave the cluster, remove it instead",
+                                    ToolCommand.removeMember(member.id())));
         }
     }
 
@@ -255,9 +264,12 @@ public final class Conditions {
             add(
                     Kind.NO_SPACE,
                     "etcd refuses writes, because its database has reached its quota",
-                    "etcd-aws usage shows what fills it. Delete keys that are no longer needed, and then the history of all keys: etcdctl compact $(etcdctl endpoint"
-                            + " status -w fields | awk '/\"Revision\"/ { print $3 }'). Periodic mode then defragments the databases, and"
-                            + " etcd accepts writes again. Or raise etcd's --quota-backend-bytes on all members");
+                    Fix.of("see what fills it", OwnCommand.USAGE)
+                            .then(
+                                    "delete keys that are no longer needed, and then the history of all keys",
+                                    ToolCommand.COMPACT)
+                            .then(
+                                    "periodic mode then defragments the databases, and etcd accepts writes again. If all keys are needed, raise etcd's --quota-backend-bytes on all members"));
         }
     }
 
@@ -316,15 +328,15 @@ public final class Conditions {
                         Kind.ZONE_HOLDS_QUORUM,
                         "the loss of availability zone " + zone + " would cost the quorum: it has " + there + " of the "
                                 + voters + " voters",
-                        "use an odd number of instances, and " + toUseThreeZones());
+                        toUseThreeZones().after("use an odd number of instances, and "));
             }
         });
     }
 
-    private String toUseThreeZones() {
-        return "give the group subnets in three availability zones: aws autoscaling update-auto-scaling-group"
-                + " --auto-scaling-group-name " + Shell.quote(group.name())
-                + " --vpc-zone-identifier SUBNET,SUBNET,SUBNET";
+    private Fix toUseThreeZones() {
+        return Fix.of(
+                "give the group subnets in three availability zones. Replace each SUBNET with an id",
+                ToolCommand.setSubnets(group.name()));
     }
 
     private void checkEvenVoters(ClusterView view) {
@@ -333,8 +345,7 @@ public final class Conditions {
             add(
                     Kind.EVEN_VOTERS,
                     voters + " voters tolerate no more failures than " + (voters - 1),
-                    "aws autoscaling set-desired-capacity --auto-scaling-group-name " + Shell.quote(group.name())
-                            + " --desired-capacity " + group.capacityForOneMore());
+                    Fix.of("add an instance", ToolCommand.setCapacity(group.name(), group.capacityForOneMore())));
         }
     }
 
@@ -382,6 +393,10 @@ public final class Conditions {
     }
 
     private void add(Kind kind, String message, String fix) {
+        add(kind, message, Fix.of(fix));
+    }
+
+    private void add(Kind kind, String message, Fix fix) {
         conditions.add(new Condition(kind, message, fix));
     }
 }

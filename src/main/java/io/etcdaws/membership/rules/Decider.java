@@ -22,6 +22,8 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -187,7 +189,8 @@ public final class Decider {
         if (leavesItToNextStart()) {
             return Wait.untilSafe(
                     "the next start of etcd, which decides about the member",
-                    "put the data back if you have moved it, and run: systemctl start etcd. If its unit does not run etcd-aws --once before etcd, run that first",
+                    Fix.of("put the data back if you have moved it, and start etcd", ToolCommand.START_ETCD)
+                            .then(OldData.WITHOUT_ONCE_IN_UNIT),
                     Rule.REPLACE_LOST_DISK.because(lost + ". etcd is stopped, so the data may come back"));
         }
         Optional<String> guard = Removal.guardQuorum(own, view);
@@ -232,8 +235,9 @@ public final class Decider {
             return running.get().await(Rule.WAIT_FOR_QUORUM);
         }
         boolean unseenData = listed.isPresent() && observation.dataDirectory().isUnknown();
-        String fix = new MissingQuorum(view, observation).condition().fix()
-                + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
+        Fix ofQuorum = new MissingQuorum(view, observation).condition().fix();
+        Fix fix =
+                unseenData ? ofQuorum.then("if this node has its data, set etcd.data-dir to its directory") : ofQuorum;
         String why = "cluster " + view.id() + " has no quorum, so no node can join it";
         return Wait.untilSafe(
                 "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));

@@ -21,7 +21,8 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Transition;
@@ -137,7 +138,7 @@ public record Forming(Observation observation, Policy policy) {
                 .filter(any -> predecessor().isEmpty() && overruledCluster().isEmpty())
                 .map(source -> Wait.untilSafe(
                         "the group's first restore",
-                        "unless etcd-aws setup is still running, run on each node: etcd-aws snapshot bootstrap",
+                        Fix.of("unless setup is still running, run on each node", OwnCommand.BOOTSTRAP),
                         RULE.because("bootstrap.restore-from names " + source.url()
                                 + ", so the group forms no empty cluster")));
     }
@@ -215,24 +216,26 @@ public record Forming(Observation observation, Policy policy) {
         if (running.isPresent()) {
             return running.get().await(RULE);
         }
-        String repair = (MissingQuorum.isAlone(observation) ? "" : "start a node that has the cluster's data, or ")
-                + "restore a snapshot. To give up the data, run on one node:"
-                + " etcd-aws --once --force-new-cluster " + Shell.quote(cluster);
+        String first = MissingQuorum.isAlone(observation)
+                ? ""
+                : "start a node that has the cluster's data. If there is none, ";
+        Fix repair = Fix.of(first + "restore a snapshot", OwnCommand.RESTORE_LATEST)
+                .then("only to give up the data, run on one node", OwnCommand.forceNewCluster(cluster));
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()
-                        ? toReachAnotherNode() + ". If all other nodes have failed: " + repair
+                        ? toReachAnotherNode().then(repair.after("if all other nodes have failed: "))
                         : repair,
                 RULE.because("the group has had a cluster, but none of its members answers", evidence));
     }
 
-    private String toReachAnotherNode() {
+    private Fix toReachAnotherNode() {
         Instance other = observation
                 .otherInstances()
                 .filter(Instance::expected)
                 .findFirst()
                 .orElseThrow();
-        return "bring back " + other.id() + ": " + NodeFault.fixFor(other, observation);
+        return NodeFault.toBringBack(List.of(other), observation);
     }
 
     private Optional<Decision> waitForUnknownPeers() {

@@ -25,6 +25,8 @@ import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -134,8 +136,9 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         if (atOwnAddress.isPresent()) {
             return Optional.of(Wait.untilSafe(
                     "the removal of " + atOwnAddress.get(),
-                    "if its instance is gone for good: etcdctl member remove "
-                            + atOwnAddress.get().id(),
+                    Fix.of(
+                            "if its instance is gone for good, remove the member",
+                            ToolCommand.removeMember(atOwnAddress.get().id())),
                     reason("the cluster lists " + atOwnAddress.get() + " at this node's address")));
         }
         return view.members().stream()

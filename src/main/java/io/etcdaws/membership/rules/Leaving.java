@@ -24,6 +24,8 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Periodic;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Notice.Kind;
@@ -45,10 +47,11 @@ public final class Leaving {
 
     private static final String FIX_OF_NO_SNAPSHOT =
             "start enough members for a quorum, because etcd on this node needs one before it can provide a snapshot."
-                    + " Or copy its data directory to a safe place";
+                    + " If you cannot, copy its data directory to a safe place";
 
-    private static final String TO_SKIP_SNAPSHOT =
-            "To terminate without a snapshot, run systemctl stop etcd-aws on this node; the terminate hook then expires";
+    private static final Fix TO_SKIP_SNAPSHOT = Fix.of(
+            "to terminate without a snapshot, stop periodic mode on this node, so that the terminate hook expires",
+            ToolCommand.STOP_PERIODIC_MODE);
 
     private final Notice notice;
     private final Observation observation;
@@ -173,7 +176,7 @@ public final class Leaving {
         boolean canBeSaved = LastSnapshot.canBeSaved(observation) || snapshot.stopsEtcd();
         String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
         String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
-        return TerminateHook.waitAndExtend(awaited, fix + ". " + TO_SKIP_SNAPSHOT, reason(why), observation);
+        return TerminateHook.waitAndExtend(awaited, Fix.of(fix).then(TO_SKIP_SNAPSHOT), reason(why), observation);
     }
 
     private static String fixOfSnapshot(Optional<Attempt> attempt) {
@@ -311,7 +314,7 @@ public final class Leaving {
     }
 
     private Decision hold(String waitingFor, String why) {
-        return TerminateHook.waitAndExtend(waitingFor, WAY_OUT, reason(why), observation);
+        return TerminateHook.waitAndExtend(waitingFor, Fix.of(WAY_OUT), reason(why), observation);
     }
 
     /** A notice of the warm pool may be outdated: the instance may have just left the pool. */

@@ -16,11 +16,17 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
 /** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
 record OldData(Identity own, Observation observation, Policy policy) {
+    static final Fix WITHOUT_ONCE_IN_UNIT = Fix.of(
+            "if etcd's unit does not run one-shot mode before etcd, stop etcd and run this first", OwnCommand.ONCE);
+
     static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
         return observation
                 .dataDirectory()
@@ -86,8 +92,7 @@ record OldData(Identity own, Observation observation, Policy policy) {
     private static Decision waitForNextStart(Reason reason) {
         return Wait.untilSafe(
                 "a restart of etcd, which sets the old data aside",
-                "systemctl restart etcd. If its unit does not run etcd-aws --once before etcd, stop etcd and run"
-                        + " that yourself",
+                Fix.of("restart etcd", ToolCommand.RESTART_ETCD).then(WITHOUT_ONCE_IN_UNIT),
                 reason);
     }
 

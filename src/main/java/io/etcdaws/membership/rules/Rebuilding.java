@@ -22,6 +22,10 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.Trial;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -46,9 +50,6 @@ public final class Rebuilding {
     private static final long LOG_BYTES = 128_000_000;
 
     private static final String RUNBOOK = "see \"A member has bad data\" in docs/runbooks.md";
-
-    /** Why the member stays, and the way out. */
-    private record Obstacle(String why, String fix) {}
 
     private final Flaw flaw;
     private final Observation observation;
@@ -143,15 +144,17 @@ public final class Rebuilding {
         if (flaw.kind() == Flaw.Kind.SHORT_LOG) {
             return ShortLog.condition(flaw, observation);
         }
-        Optional<Obstacle> obstacle = cluster.isEmpty()
+        Optional<Problem> obstacle = cluster.isEmpty()
                 ? Optional.of(withoutQuorum())
                 : Self.in(cluster.get(), observation).flatMap(own -> findObstacle(own, cluster.get()));
-        return obstacle.map(it -> new Condition(
-                        Condition.Kind.BAD_DATA, problem() + ". It is not rebuilt, because " + it.why, it.fix))
+        return obstacle.map(it ->
+                        new Condition(Condition.Kind.BAD_DATA, it.after(problem() + ". It is not rebuilt, because ")))
                 .orElseGet(() -> new Condition(
                         Condition.Kind.BAD_DATA,
                         problem(),
-                        "nothing; etcd-aws rebuilds the member. If etcd is stopped: systemctl start etcd"));
+                        Fix.of(
+                                "nothing; etcd-aws rebuilds the member. If etcd is stopped, start it",
+                                ToolCommand.START_ETCD)));
     }
 
     /** Why etcd starts although its data is bad; empty if it is not. */
@@ -168,26 +171,27 @@ public final class Rebuilding {
         return "the data on this node " + flaw;
     }
 
-    private Obstacle withoutQuorum() {
+    private Problem withoutQuorum() {
         if (observation
                 .clusters()
                 .serving()
                 .filter(id -> !id.equals(flaw.of().cluster()))
                 .isPresent()) {
-            return new Obstacle(
+            return new Problem(
                     "the group runs another cluster, so this may be the only copy",
-                    "if you need the data of this node's cluster, see docs/restore.md. Otherwise stop etcd on this node,"
-                            + " move its member directory away, and start it again");
+                    Fix.of(
+                            "if you need the data of this node's cluster, see docs/restore.md. Otherwise stop etcd on this node,"
+                                    + " move its member directory away, and start it again"));
         }
         boolean alone = MissingQuorum.isAlone(observation);
-        return new Obstacle(
+        return new Problem(
                 alone ? "no other member has a copy" : "the other members have no quorum",
-                MissingQuorum.beforeRestoreOfBadData(observation)
-                        + (alone ? "run on this node: " : "run on a node with good data: ")
-                        + MissingQuorum.RESTORE);
+                MissingQuorum.toReplaceBadData(
+                        observation, "restore the cluster on " + (alone ? "this node" : "a node with good data")));
     }
 
-    private Optional<Obstacle> findObstacle(Member own, ClusterView view) {
+    /** Why the member stays, and the way out. */
+    private Optional<Problem> findObstacle(Member own, ClusterView view) {
         return checkOtherVoters(own, view)
                 .or(() -> checkVersion(view))
                 .or(() -> checkSetting(own))
@@ -196,15 +200,15 @@ public final class Rebuilding {
                 .or(() -> checkSpace(view))
                 .or(() -> checkOtherChanges(own, view))
                 .or(() -> Pausing.protecting(own, view, observation)
-                        .map(pause -> new Obstacle("the group is paused", Pause.TO_END)));
+                        .map(pause -> new Problem("the group is paused", Pause.TO_END)));
     }
 
-    private Optional<Obstacle> checkOtherVoters(Member own, ClusterView view) {
+    private Optional<Problem> checkOtherVoters(Member own, ClusterView view) {
         List<Member> others = view.votersExcept(own);
         if (others.size() < FEWEST_OTHER_VOTERS) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new Problem(
                     "the cluster has fewer than two other voters",
-                    "save a snapshot on the node with good data, and " + RUNBOOK));
+                    Fix.of("save a snapshot on the node with good data, and " + RUNBOOK)));
         }
         // A member that cannot run adds nothing to the quorum.
         long well = others.stream()
@@ -218,13 +222,13 @@ public final class Rebuilding {
         return others.stream()
                 .filter(voter -> !view.isReachable(voter) || !view.hasCaughtUp(voter))
                 .findFirst()
-                .map(voter -> new Obstacle(
+                .map(voter -> new Problem(
                         voter + " is not healthy and up to date",
-                        "bring back " + voter + ". If its data is bad, too, " + RUNBOOK));
+                        Fix.of("bring back " + voter + ". If its data is bad, too, " + RUNBOOK)));
     }
 
     /** The data may not say which version has written it. */
-    private Optional<Obstacle> checkVersion(ClusterView view) {
+    private Optional<Problem> checkVersion(ClusterView view) {
         String installed = observation
                 .dataDirectory()
                 .examination()
@@ -236,46 +240,49 @@ public final class Rebuilding {
                 .filter(version -> flaw.kind() == Flaw.Kind.DAMAGED && Damage.isOtherVersion(installed, version))
                 .map(EtcdVersion::parse)
                 .findFirst()
-                .map(version -> new Obstacle(
+                .map(version -> new Problem(
                         "etcd " + installed + " is installed, but the cluster has version " + version
                                 + ", which may be the real cause",
-                        "install etcd " + version + " on this node"));
+                        Fix.of("install etcd " + version + " on this node")));
     }
 
-    private Optional<Obstacle> checkSetting(Member own) {
+    private Optional<Problem> checkSetting(Member own) {
         return policy.rebuilds()
                 ? Optional.empty()
-                : Optional.of(new Obstacle("membership.rebuild is off", "etcdctl member remove " + own.id()));
+                : Optional.of(new Problem(
+                        "membership.rebuild is off",
+                        Fix.of("remove the member yourself", ToolCommand.removeMember(own.id()))));
     }
 
-    private Optional<Obstacle> checkLimit() {
+    private Optional<Problem> checkLimit() {
         int rebuilds = observation.dataDirectory().examination().rebuilds();
         return rebuilds < MOST_REBUILDS
                 ? Optional.empty()
-                : Optional.of(new Obstacle(
+                : Optional.of(new Problem(
                         "this node was already rebuilt " + rebuilds + " times within "
                                 + Examination.REBUILDS_COUNT_FOR.toDays()
                                 + " days, so its disk or memory may be faulty",
-                        "replace the instance: aws autoscaling terminate-instance-in-auto-scaling-group --instance-id "
-                                + observation.self().id() + " --no-should-decrement-desired-capacity"));
+                        Fix.of(
+                                "replace the instance",
+                                ToolCommand.replaceInstance(observation.self().id()))));
     }
 
     /** A node that could not join again does not leave. */
-    private Optional<Obstacle> checkReturn(ClusterView view) {
+    private Optional<Problem> checkReturn(ClusterView view) {
         if (GroupAdmission.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
-            return Optional.of(new Obstacle("this instance is not in service", "wait for its replacement"));
+            return Optional.of(new Problem("this instance is not in service", Fix.of("wait for its replacement")));
         }
         boolean onlyCluster =
                 ClusterFinder.clustersOfTheGroup(observation).stream().allMatch(view.id()::equals)
                         && observation.tag().stream().allMatch(tag -> tag.names(view.id()));
         return onlyCluster
                 ? Optional.empty()
-                : Optional.of(new Obstacle(
-                        "the group or its tag has another cluster", "correct that first; see etcd-aws doctor"));
+                : Optional.of(new Problem(
+                        "the group or its tag has another cluster", Fix.of("correct that first", OwnCommand.DOCTOR)));
     }
 
     /** The bad data stays on the disk. */
-    private Optional<Obstacle> checkSpace(ClusterView view) {
+    private Optional<Problem> checkSpace(ClusterView view) {
         long needed = LOG_BYTES
                 + view.voters().stream()
                         .mapToLong(voter -> view.databaseOf(voter).size())
@@ -283,13 +290,15 @@ public final class Rebuilding {
                         .orElse(0);
         return observation.dataDirectory().examination().freeBytes() >= needed
                 ? Optional.empty()
-                : Optional.of(new Obstacle(
-                        "the disk has no space for a second copy of the data",
-                        "delete member.old-* in etcd's data directory, or enlarge the volume"));
+                : Optional.of(
+                        new Problem(
+                                "the disk has no space for a second copy of the data",
+                                Fix.of(
+                                        "delete member.old-* in etcd's data directory. If that is not enough, enlarge the volume")));
     }
 
     /** A learner or a member that is down does not wait for this, because etcd lets no node join until it is removed. */
-    private Optional<Obstacle> checkOtherChanges(Member own, ClusterView view) {
+    private Optional<Problem> checkOtherChanges(Member own, ClusterView view) {
         if (own.learner() || !(view.stateOf(own) instanceof PeerState.Serving)) {
             return Optional.empty();
         }
@@ -300,9 +309,9 @@ public final class Rebuilding {
                         .flatMap(voter -> observation.instanceOf(voter).stream())
                         .anyMatch(instance -> !instance.expected());
         return joins || leaves
-                ? Optional.of(new Obstacle(
+                ? Optional.of(new Problem(
                         "another node is joining or leaving",
-                        "wait for that node. If it is stuck, run etcd-aws doctor there"))
+                        Fix.of("wait for that node. If it is stuck, run there", OwnCommand.DOCTOR)))
                 : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.advice.MissingQuorum;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -24,6 +25,8 @@ import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -72,7 +75,7 @@ public final class Restoring {
         String cluster = tag.get().cluster();
         if (observation.isSelf(restore.get().on())) {
             String finished = "the restore on this node to finish";
-            String fix = "run etcd-aws snapshot restore again on this node if it was interrupted";
+            Fix fix = MissingQuorum.toFinishRestoreOn(restore.get().on());
             Reason here = reason("a snapshot is being restored on this node as cluster " + cluster, observation);
             return Optional.of(hold(finished, fix, here, observation, policy));
         }
@@ -134,10 +137,9 @@ public final class Restoring {
         InstanceId restores = tag.restore().orElseThrow().on();
         Optional<InstanceId> newer = newerDataOn(tag, observation);
         if (newer.isPresent()) {
-            String fix = "run etcd-aws snapshot restore "
-                    + (observation.group().mayReturn(restores)
-                            ? "again on " + restores + " if it was interrupted"
-                            : "latest on " + newer.get());
+            Fix fix = observation.group().mayReturn(restores)
+                    ? MissingQuorum.toFinishRestoreOn(restores)
+                    : Fix.on(newer.get(), "restore the newer data", OwnCommand.RESTORE_LATEST);
             Reason reason = reason(
                     "the data on " + newer.get() + " is newer than the data that " + restores + " restores",
                     observation);
@@ -150,7 +152,7 @@ public final class Restoring {
         if (data.revision().isEmpty()) {
             return Optional.of(hold(
                     "the revision of the data on this node",
-                    "stop etcd on this node, and let etcd-aws read its data directory",
+                    Fix.of("stop etcd on this node, and let etcd-aws read its data directory"),
                     reason(replaces, observation),
                     observation,
                     policy));
@@ -169,7 +171,7 @@ public final class Restoring {
     }
 
     /** Waits, and keeps this instance from terminating with its data. */
-    private static Decision hold(String waitingFor, String fix, Reason reason, Observation observation, Policy policy) {
+    private static Decision hold(String waitingFor, Fix fix, Reason reason, Observation observation, Policy policy) {
         return policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
                 ? TerminateHook.waitAndExtend(waitingFor, fix, reason, observation)
                 : Wait.untilSafe(waitingFor, fix, reason);
@@ -207,8 +209,9 @@ public final class Restoring {
         if (observation.group().mayReturn(restore.on())) {
             return Optional.of(Wait.forOthers(restored, reason));
         }
-        String fix = restore.on() + " is gone, so the restore cannot finish. Begin it again on this node:"
-                + " etcd-aws snapshot restore latest";
+        Fix fix = Fix.of(
+                restore.on() + " is gone, so the restore cannot finish. Begin it again on this node",
+                OwnCommand.RESTORE_LATEST);
         return Optional.of(Wait.untilSafe(restored, fix, reason));
     }
 
@@ -257,10 +260,13 @@ public final class Restoring {
                     "the group's cluster serves with quorum"));
         }
         if (ClusterFinder.findApartFromAlarm(observation).serves()) {
-            return Optional.of(refuse(
-                    "periodic mode rebuilds the member whose data differs, and ends the alarm; see etcd-aws doctor."
-                            + " To replace the cluster and lose all later writes, add --replace",
-                    "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving"));
+            return Optional.of(new Refuse(
+                    Fix.of(
+                                    "periodic mode rebuilds the member whose data differs, and ends the alarm. See how far it is",
+                                    OwnCommand.DOCTOR)
+                            .then("to replace the cluster and lose all later writes, add --replace"),
+                    Rule.RESTORE_SNAPSHOT.because(
+                            "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving")));
         }
         Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
                 .filter(it -> it.mayBeQuorumOf(observation.group().expected().size()));

@@ -14,6 +14,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.EtcdConfigFile.Source;
@@ -25,8 +27,14 @@ import java.util.stream.Stream;
 /** Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/rules.md). Its data stays where it is. */
 public final class SecondCluster {
 
-    private static final String WAYS_OUT =
-            "to join the group's cluster, move etcd's member directory away, and start etcd. To replace the group's data with this data, copy member/snap/db to a FILE, and run: etcd-aws snapshot restore FILE --replace";
+    private static final String COPY = "/var/tmp/second-cluster.db";
+
+    private static final Fix WAYS_OUT = Fix.of(
+                    "to join the group's cluster, move etcd's member directory away, and start etcd")
+            .then(
+                    "to replace the group's data with this data, copy member/snap/db to " + COPY
+                            + ", and restore that file",
+                    OwnCommand.replaceWithFile(COPY));
 
     private final Identity own;
     private final Observation observation;
@@ -92,7 +100,8 @@ public final class SecondCluster {
                 .map(why -> new Condition(
                         Condition.Kind.SECOND_CLUSTER,
                         why + configFile.map(file -> ". " + file.finding()).orElse(""),
-                        configFile.map(file -> file.fix() + ". Then, ").orElse("") + WAYS_OUT));
+                        WAYS_OUT.after(
+                                configFile.map(file -> file.fix() + ". Then, ").orElse(""))));
     }
 
     /** A cluster on most instances is never stopped: the tag may be outdated. */

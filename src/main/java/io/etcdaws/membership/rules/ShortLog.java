@@ -10,7 +10,8 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Examination.Flaw;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 
 /**
  * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file. It may have
@@ -54,19 +55,21 @@ final class ShortLog {
                 ? new Condition(
                         Condition.Kind.BAD_DATA,
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
-                        "systemctl start etcd. If it keeps exiting with \"tocommit is out of range\": etcdctl member remove "
-                                + flaw.of().member())
+                        Fix.of("start etcd", ToolCommand.START_ETCD)
+                                .then(
+                                        "if it keeps exiting with \"tocommit is out of range\", remove the member",
+                                        ToolCommand.removeMember(flaw.of().member())))
                 : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
     }
 
-    private static String fix(Observation observation) {
-        String restore = MissingQuorum.beforeRestoreOfBadData(observation)
-                + "accept that the last writes may be lost, and run on this node: " + MissingQuorum.RESTORE;
+    private static Fix fix(Observation observation) {
+        Fix restore = MissingQuorum.toReplaceBadData(
+                observation, "accept that the last writes may be lost, and run on this node");
         return observation
                 .dataDirectory()
                 .examination()
                 .rolledBackFrom()
-                .map(noted -> restore + ". " + howToAcceptRollback(observation) + ": rm " + Shell.quote(noted.file()))
+                .map(noted -> restore.then(howToAcceptRollback(observation), ToolCommand.delete(noted.file())))
                 .orElse(restore);
     }
 

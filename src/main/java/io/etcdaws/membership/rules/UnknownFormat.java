@@ -10,6 +10,8 @@ import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.InstanceNote;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 
@@ -18,9 +20,10 @@ import java.util.Optional;
  * docs/formats.md has the formats.
  */
 public final class UnknownFormat {
-    private static final String FIX_FOR_TAG =
+    private static final Fix FIX_FOR_TAG = Fix.of(
             "if a later version of etcd-aws wrote it, install that version. Otherwise set the"
-                    + " group's tag (group.cluster-tag) to the id of the cluster that has your data; etcd-aws plan shows the ids";
+                    + " group's tag (group.cluster-tag) to the id of the cluster that has your data. The plan shows the ids",
+            OwnCommand.PLAN);
 
     private static final Rule RULE = Rule.REFUSE_UNKNOWN_FORMAT;
 

@@ -65,15 +65,24 @@ public record Fix(List<Step> steps) {
         return then(new Fix(List.of(new Step(text, Optional.of(command), Optional.empty()))));
     }
 
+    /** The later steps begin with a capital letter. */
     public Fix then(Fix later) {
-        return new Fix(Stream.concat(steps.stream(), later.steps.stream()).toList());
+        if (isEmpty() || later.isEmpty()) {
+            return isEmpty() ? later : this;
+        }
+        return new Fix(Stream.concat(steps.stream(), later.withFirstText(Fix::capitalized).steps.stream())
+                .toList());
     }
 
     /** Continues the first sentence after these words, such as "Otherwise ". */
     public Fix after(String words) {
+        return withFirstText(text -> words + text);
+    }
+
+    private Fix withFirstText(UnaryOperator<String> change) {
         List<Step> all = new ArrayList<>(steps);
         Step first = steps.get(0);
-        all.set(0, new Step(words + first.text(), first.command(), first.on()));
+        all.set(0, new Step(change.apply(first.text()), first.command(), first.on()));
         return new Fix(List.copyOf(all));
     }
 
@@ -101,13 +110,12 @@ public record Fix(List<Step> steps) {
                 .toList();
     }
 
-    /** Each step but the first begins with a capital letter. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         String sentences = "";
         for (Step step : steps) {
-            boolean isFirst = lines.isEmpty() && sentences.isEmpty();
-            sentences += (sentences.isEmpty() ? "" : ". ") + (isFirst ? step.text() : capitalized(step.text()));
+
+            sentences += (sentences.isEmpty() ? "" : ". ") + step.text();
             if (step.command().isPresent()) {
                 lines.add(sentences + step.on().map(it -> ". Run on " + it).orElse("") + ":");
                 lines.add("  " + step.command().get().line());

@@ -9,6 +9,7 @@ public final class OwnCommand {
     public static final String PROGRAM = "etcd-aws";
 
     public static final ShellCommand STATUS = own("status");
+    public static final ShellCommand STATUS_OF_A_GROUP = own("status --group NAME");
     public static final ShellCommand DOCTOR = own("doctor");
     public static final ShellCommand PLAN = own("plan");
     public static final ShellCommand USAGE = own("usage");
@@ -34,6 +35,10 @@ public final class OwnCommand {
         return own("--once --force-new-cluster", lostCluster);
     }
 
+    public static ShellCommand replaceWithFile(String file) {
+        return own("snapshot restore", file, "--replace");
+    }
+
     public static ShellCommand listSnapshotsAsOf(Instant time) {
         return own("snapshot list --as-of", time);
     }
@@ -52,6 +57,11 @@ public final class OwnCommand {
 
     public static ShellCommand setQuota(long bytes) {
         return own("setup --again --etcd-set", "ETCD_QUOTA_BACKEND_BYTES=" + bytes);
+    }
+
+    /** Whether it is the command with this name, such as {@code snapshot restore}, with any arguments. */
+    public static boolean isNamed(ShellCommand command, String name) {
+        return (command.line() + " ").startsWith(PROGRAM + " " + name + " ");
     }
 
     /** Passes on the configuration file of the running command. Commands of other programs stay as they are. */

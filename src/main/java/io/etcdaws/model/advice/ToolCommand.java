@@ -13,6 +13,11 @@ public final class ToolCommand {
     public static final ShellCommand STOP_PERIODIC_MODE = Words.of("systemctl stop etcd-aws");
     public static final ShellCommand RESTART_PERIODIC_MODE = Words.of("systemctl restart etcd-aws");
 
+    public static final ShellCommand STATE_OF_PERIODIC_MODE = Words.of("systemctl status etcd-aws");
+
+    public static final ShellCommand RESTART_PROXY = Words.of("systemctl restart etcd-aws-proxy");
+    public static final ShellCommand START_TIME_SERVICE = Words.of("timedatectl set-ntp true");
+
     public static final ShellCommand LOG_OF_ETCD = Words.of("journalctl -u etcd");
     public static final ShellCommand LOG_OF_PERIODIC_MODE = Words.of("journalctl -u etcd-aws");
     public static final ShellCommand BOTH_LOGS = Words.of("journalctl -u etcd -u etcd-aws");
@@ -56,6 +61,11 @@ public final class ToolCommand {
 
     public static ShellCommand setCapacity(String group, int capacity) {
         return ofGroup("set-desired-capacity", group).and("--desired-capacity", capacity);
+    }
+
+    /** The operator must replace each SUBNET. */
+    public static ShellCommand setSubnets(String group) {
+        return ofGroup("update-auto-scaling-group", group).and("--vpc-zone-identifier", "SUBNET,SUBNET,SUBNET");
     }
 
     public static ShellCommand showActivities(String group) {

@@ -1,6 +1,8 @@
 package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;
 
@@ -28,6 +30,8 @@ public final class JobFailure {
         return new Condition(
                 Condition.Kind.JOB_STALLED,
                 "the job '" + job + "' has stalled: " + reason,
-                "check that the snapshot location, the disks and etcd answer. If this lasts: systemctl restart etcd-aws");
+                Fix.of(
+                        "check that the snapshot location, the disks and etcd answer. If this lasts, restart periodic mode",
+                        ToolCommand.RESTART_PERIODIC_MODE));
     }
 }

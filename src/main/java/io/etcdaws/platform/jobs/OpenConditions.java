@@ -1,6 +1,8 @@
 package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,27 +32,29 @@ public final class OpenConditions {
     private volatile List<Condition> all = List.of();
 
     private final Logger log;
-    private final Function<Condition, String> text;
+    private final Function<Condition, Problem> shown;
 
     public OpenConditions() {
-        this(LoggerFactory.getLogger(OpenConditions.class), Condition::toString);
+        this(LoggerFactory.getLogger(OpenConditions.class), Condition::problem);
     }
 
-    private OpenConditions(Logger log, Function<Condition, String> text) {
+    private OpenConditions(Logger log, Function<Condition, Problem> shown) {
         this.log = log;
-        this.text = text;
+        this.shown = shown;
     }
 
     /** Does not advise the command that is already running. */
     public static OpenConditions ofCommand(String name) {
         return new OpenConditions(
                 LoggerFactory.getLogger(OpenConditions.class),
-                it -> it.fix().contains("etcd-aws " + name) ? it.message() : it.toString());
+                it -> it.fix().commands().stream().anyMatch(advised -> OwnCommand.isNamed(advised, name))
+                        ? Problem.of(it.message())
+                        : it.problem());
     }
 
     /** For a command that prints them itself. */
     public static OpenConditions unlogged() {
-        return new OpenConditions(NOPLogger.NOP_LOGGER, Condition::toString);
+        return new OpenConditions(NOPLogger.NOP_LOGGER, Condition::problem);
     }
 
     /** Those of the rounds come first. */
@@ -72,8 +76,8 @@ public final class OpenConditions {
         all = bySource.values().stream().flatMap(List::stream).toList();
         List<Condition> begun = without(found, before);
         List<Condition> ended = without(before, found);
-        begun.forEach(it ->
-                log.warn("{} (condition {})", text.apply(it), it.kind().name().toLowerCase(Locale.ROOT)));
+        begun.forEach(it -> log.warn(
+                "{}", shown.apply(it).withRemark("condition " + it.kind().name().toLowerCase(Locale.ROOT))));
         ended.forEach(it -> log.info("resolved: {}", it.message()));
         listeners.forEach(listener -> listener.changed(begun, ended));
     }

@@ -1,5 +1,8 @@
 package io.etcdaws.proxy.rules;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.Address;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param address where clients connect
  * @param faults those of the proxy itself
  */
-public record Routing(String address, List<Route> members, List<Fault> faults) {
+public record Routing(String address, List<Route> members, List<Problem> faults) {
 
     private static final String NOT_LISTED = "it is not in HAProxy's list yet";
 
@@ -24,13 +27,12 @@ public record Routing(String address, List<Route> members, List<Fault> faults) {
             boolean getsNewClients,
             @Nullable String reason) {}
 
-    public record Fault(String text, String fix) {}
-
     public static Routing unknown(String why) {
         return new Routing(
                 HaproxyConfig.ADDRESS,
                 List.of(),
-                List.of(new Fault(why, "as root, run systemctl status etcd-aws-proxy. If it runs, restart it")));
+                List.of(new Problem(
+                        why, Fix.of("run this as root. If you do, restart the proxy", ToolCommand.RESTART_PROXY))));
     }
 
     /** The members are empty if they are unknown. */
@@ -51,15 +53,18 @@ public record Routing(String address, List<Route> members, List<Fault> faults) {
                     slot.failure().or(() -> whyReserve(slot, member)).orElse(null)));
         }
         unlisted.forEach(it -> routes.add(new Route(it.name(), it.address().host(), 0, false, NOT_LISTED)));
-        List<Fault> faults = new ArrayList<>();
+        List<Problem> faults = new ArrayList<>();
         if (used.stream().allMatch(it -> it.failure().isPresent())) {
-            faults.add(new Fault(
+            faults.add(new Problem(
                     "no member passes the proxy's check, so clients stay where they are",
-                    "if the cluster is healthy, check this machine's certificate and its network"));
+                    Fix.of("if the cluster is healthy, check this machine's certificate and its network")));
         }
         if (!unlisted.isEmpty()) {
-            faults.add(new Fault(
-                    "HAProxy's list lacks a member", "wait for the next round, or run systemctl status etcd-aws"));
+            faults.add(new Problem(
+                    "HAProxy's list lacks a member",
+                    Fix.of(
+                            "if the next round does not add it, check that periodic mode runs",
+                            ToolCommand.STATE_OF_PERIODIC_MODE)));
         }
         return new Routing(HaproxyConfig.ADDRESS, List.copyOf(routes), List.copyOf(faults));
     }

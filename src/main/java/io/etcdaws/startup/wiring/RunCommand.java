@@ -122,7 +122,7 @@ final class RunCommand implements Command {
 
     private static Report ended(RunResult outcome) {
         if (outcome.exitCode() != ExitCode.DONE) {
-            return Report.NOTHING.failing(outcome.exitCode(), outcome.message());
+            return Report.NOTHING.failing(outcome.exitCode(), outcome.outcome());
         }
         log().info("{}", outcome.message());
         return Report.NOTHING;

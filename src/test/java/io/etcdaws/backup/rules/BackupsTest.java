@@ -54,6 +54,7 @@ class BackupsTest {
         assertTrue(condition(Optional.of("PT2H"), Optional.empty())
                 .orElseThrow()
                 .fix()
+                .toString()
                 .contains("on each node"));
     }
 }

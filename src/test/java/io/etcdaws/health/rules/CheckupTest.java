@@ -12,7 +12,9 @@ import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.MemberId;
@@ -64,7 +66,9 @@ class CheckupTest {
     }
 
     private List<String> fixes(Scene scene) {
-        return checks(scene).stream().flatMap(it -> it.fix().stream()).toList();
+        return checks(scene).stream()
+                .flatMap(it -> it.problem().map(problem -> problem.fix().toString()).stream())
+                .toList();
     }
 
     private List<Check> checks(Scene scene) {
@@ -100,7 +104,8 @@ class CheckupTest {
     private List<String> failing(Scene scene) {
         return checks(scene).stream()
                 .filter(check -> !check.holds())
-                .map(check -> check.name() + ": " + firstWords(check.fix().orElseThrow()))
+                .map(check -> check.name() + ": "
+                        + firstWords(check.problem().orElseThrow().fix().toString()))
                 .toList();
     }
 
@@ -109,7 +114,7 @@ class CheckupTest {
     }
 
     private static String firstWords(String fix) {
-        return Stream.of(fix.split(" ")).limit(4).collect(Collectors.joining(" "));
+        return Stream.of(fix.split("\\s+")).limit(4).collect(Collectors.joining(" "));
     }
 
     @Test
@@ -129,7 +134,7 @@ class CheckupTest {
                 Set.of(
                         "nodes: first renew the expired",
                         "cluster: first renew the expired",
-                        "certificates: etcd-aws certificates renew, as"),
+                        "certificates: renew it, as root"),
                 failing.stream()
                         .filter(it -> it.matches("(nodes|cluster|certificates):.*"))
                         .collect(Collectors.toSet()));
@@ -145,7 +150,7 @@ class CheckupTest {
         assertEquals(
                 ClusterVerdict.Level.WARNING,
                 ofMembers
-                        .after(List.of(Check.warning("bucket", "no versions", "enable them")))
+                        .after(List.of(Check.warning(CheckName.BUCKET, "no versions", Fix.of("enable them"))))
                         .level());
         open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
         assertFails(scene(), "same data: rebuild it");
@@ -197,7 +202,7 @@ class CheckupTest {
             hangs                           | No quorum      | systemctl restart etcd                       | open port
             silent                          | No quorum seen | open ports 2379 and 2380                     | systemctl start
             silent, InService stopped       | No quorum      | --instance-ids i-0000000b i-0000000c         | open port
-            silent, terminated outside 0s 1 | No quorum      | (i-0000000a): etcd-aws snapshot restore      | bring back
+            silent, terminated outside 0s 1 | No quorum      | still has its data (i-0000000a)              | bring back
             """)
     void theAdviceAboutALostQuorumFitsItsCause(String others, String verdict, String helps, String cannotHelp) {
         Scene scene = Scene.running("a", "a voter no-quorum", "b voter " + others, "c voter " + others)
@@ -242,7 +247,7 @@ class CheckupTest {
         assertTrue(
                 failing.containsAll(List.of(
                         "cluster: wait while the nodes",
-                        "snapshots: when etcd answers again:",
+                        "snapshots: when etcd answers again,",
                         "data: this node gets data")),
                 failing::toString);
     }
@@ -309,7 +314,7 @@ class CheckupTest {
     void findsWhatIsWrongInTheGroupAndTheCluster() {
         assertFails(scene().desired(4), "group: wait until AWS has");
         assertFails(scene().peer("c", "silent"), "nodes: open ports 2379 and");
-        assertFails(scene().peer("c", "not-serving"), "nodes: start etcd there (systemctl");
+        assertFails(scene().peer("c", "not-serving"), "nodes: start etcd there: systemctl");
         assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: if etcd has just");
         assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
         assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
@@ -317,8 +322,8 @@ class CheckupTest {
         assertFails(
                 scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),
                 "nodes: nothing on that node:",
-                "nodes: start etcd there (systemctl",
-                "nodes: start etcd there (systemctl",
+                "nodes: start etcd there: systemctl",
+                "nodes: start etcd there: systemctl",
                 "cluster: bring back i-0000000b, i-0000000c:");
     }
 
@@ -331,16 +336,16 @@ class CheckupTest {
         assertFails(
                 scene().peer("b", "serving version 3.6.7 no-space"),
                 "cluster: correct the other problems",
-                "database: etcd-aws usage shows what");
+                "database: see what fills it:");
         String corrupt = "serving version 3.6.7 no-quorum corrupt";
         assertFails(
                 scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt),
                 "cluster: correct the other problems",
                 "database: nothing at first; periodic");
         quota = 120_000_000;
-        assertFails(scene(), "database: etcd-aws defrag. If that");
+        assertFails(scene(), "database: defragment it: etcd-aws defrag");
         quota = 110_000_000;
-        assertFails(scene(), "database: etcd-aws usage shows what");
+        assertFails(scene(), "database: see what fills it:");
     }
 
     @Test
@@ -355,7 +360,7 @@ class CheckupTest {
         assertFails(scene(), "clock: start a time service");
         clockOff = Duration.ZERO;
         expiry = NOW.plus(Duration.ofDays(20));
-        assertFails(scene(), "certificates: etcd-aws certificates renew, as");
+        assertFails(scene(), "certificates: renew it, as root");
         expiry = NOW.plus(Duration.ofDays(100));
         diskFree = 0.05;
         assertFails(scene(), "disk: delete member.old-* in etcd's");
@@ -373,7 +378,7 @@ class CheckupTest {
                 new MemberId(2), Set.of(new MemberId(1)));
         assertFails(scene(), "nodes: open port 2380 between");
         assertEquals(
-                List.of("nodes: start etcd there (systemctl"),
+                List.of("nodes: start etcd there: systemctl"),
                 failing(scene().peer("c", "not-serving")),
                 "it is only reported as down");
     }
@@ -415,13 +420,13 @@ class CheckupTest {
     @Test
     void findsWhatIsWrongWithTheSnapshots() {
         lastDrill = NOW.minus(Duration.ofDays(15));
-        assertFails(scene(), "restore drill: etcd-aws snapshot verify");
+        assertFails(scene(), "restore drill: run a drill: etcd-aws");
         lastDrill = NOW;
         failedDrill = Optional.of("etcd does not start");
         assertFails(scene(), "restore drill: correct this, then run");
         failedDrill = Optional.empty();
         newest = Optional.empty();
-        assertFails(scene(), "snapshots: etcd-aws snapshot save");
+        assertFails(scene(), "snapshots: save a snapshot: etcd-aws");
         problem = Optional.of("denied");
         assertFails(
                 scene(),

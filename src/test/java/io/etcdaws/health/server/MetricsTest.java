@@ -26,6 +26,7 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -75,7 +76,7 @@ class MetricsTest {
     void countsRoundsByResultAndDecisionsByRule() {
         ended(converged(healthy()));
         ended(refused(healthy()));
-        metrics.ended(round(healthy(), new Wait("a while", Until.TIME_PASSES, "", reason(Rule.JOIN_CLUSTER))));
+        metrics.ended(round(healthy(), new Wait("a while", Until.TIME_PASSES, Fix.NONE, reason(Rule.JOIN_CLUSTER))));
         metrics.ended(failed(4));
         metrics.ended(failed(5));
         Map<String, Double> samples = scrape();

@@ -20,16 +20,18 @@ import io.etcdaws.health.page.Card;
 import io.etcdaws.health.page.Card.Move;
 import io.etcdaws.health.page.Event;
 import io.etcdaws.health.page.Headline;
-import io.etcdaws.health.page.Problem;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.page.View;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.round.Round;
+import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
@@ -69,22 +71,22 @@ class NodeViewTest {
         assertEquals(new Headline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
-        runs.get(0).complete(List.of(new Check("group", "no hook", Optional.of("add it"))));
+        runs.get(0).complete(List.of(Check.failed(CheckName.GROUP, "no hook", Fix.of("add it"))));
         assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
-        assertEquals(List.of(new Problem("no hook", "add it")), view().problems());
+        assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), view().problems());
         assertEquals(1, runs.size());
     }
 
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
         ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
-        assertTrue(view().problems().get(1).fix().contains("--instance-id i-0000000c"), view()::toString);
+        assertTrue(view().problems().get(1).fix().toString().contains("--instance-id i-0000000c"), view()::toString);
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(failed(2));
 
         // After a failed round, it is unknown whether that node is still down.
         List<Problem> problems = view().problems();
-        assertEquals(new Problem("one zone", "use two"), problems.get(0));
+        assertEquals(new Problem("one zone", Fix.of("use two")), problems.get(0));
         assertTrue(problems.get(1).text().endsWith("AWS did not answer"), problems::toString);
         assertTrue(problems.get(2).text().endsWith("etcd.client-port is 0"), problems::toString);
         assertTrue(problems.get(3).text().endsWith("EC2 stops it at noon"), problems::toString);
@@ -97,7 +99,8 @@ class NodeViewTest {
         ended(refused(nobody));
         assertEquals(new Headline(Severity.BAD, "No working cluster found"), view().headline());
         assertEquals(
-                new Problem("so it is", "start the others"), view().problems().get(0));
+                new Problem("so it is", Fix.of("start the others")),
+                view().problems().get(0));
 
         ended(refused(withPeers()));
         assertTrue(view().headline().text().startsWith("Unknown: this node reaches no other"), view()::toString);
@@ -122,7 +125,8 @@ class NodeViewTest {
         assertEquals(
                 new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
                 view().headline());
-        assertTrue(view().problems().stream().noneMatch(it -> it.fix().contains("aws")), view()::toString);
+        assertTrue(
+                view().problems().stream().noneMatch(it -> it.fix().toString().contains("aws")), view()::toString);
     }
 
     @Test
@@ -179,7 +183,8 @@ class NodeViewTest {
                         "resolved: one zone"),
                 events.stream().map(Event::text).toList());
         assertEquals(
-                new Problem("so it is", "start the others"), view().problems().get(0));
+                new Problem("so it is", Fix.of("start the others")),
+                view().problems().get(0));
         assertEquals("wait-for-quorum", events.get(2).rule());
         assertEquals(
                 List.of("so it is", "seen by <script>alert(1)</script>"),

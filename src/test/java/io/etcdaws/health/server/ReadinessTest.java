@@ -23,6 +23,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
@@ -112,7 +113,7 @@ class ReadinessTest {
     void isNotReadyWhileThisNodeIsLeaving() {
         Observation terminating = withNotice(Notice.Kind.TERMINATING, "its target lifecycle state is Terminated");
         Observation atRisk = withNotice(Notice.Kind.AT_RISK, "a rebalance recommendation");
-        Decision hold = new Decision.Refuse("", reason(Rule.LEAVE_CLUSTER));
+        Decision hold = new Decision.Refuse(Fix.NONE, reason(Rule.LEAVE_CLUSTER));
         readiness.ended(converged(inLifecycle("Terminating:Wait")));
         assertNotReady("this node is leaving: lifecycle state Terminating:Wait");
         readiness.ended(converged(terminating));
@@ -125,7 +126,7 @@ class ReadinessTest {
         readiness.ended(round(
                 atRisk, new Decision.TransferLeadership(Samples.B, cluster.view(), reason(Rule.LEAVE_IF_AT_RISK))));
         assertEquals(List.of(), problems());
-        readiness.ended(round(atRisk, new Decision.Refuse("", reason(Rule.LEAVE_IF_AT_RISK))));
+        readiness.ended(round(atRisk, new Decision.Refuse(Fix.NONE, reason(Rule.LEAVE_IF_AT_RISK))));
         assertNotReady("this node is leaving: so it is");
     }
 

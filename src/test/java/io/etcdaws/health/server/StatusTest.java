@@ -32,6 +32,7 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -132,8 +133,8 @@ class StatusTest {
 
     @Test
     void everyKindOfDecisionHasItsJson() {
-        Decision hold =
-                new HoldLifecycle(Transition.TERMINATING, "quorum", "start the others", reason(Rule.LEAVE_CLUSTER));
+        Decision hold = new HoldLifecycle(
+                Transition.TERMINATING, "quorum", Fix.of("start the others"), reason(Rule.LEAVE_CLUSTER));
         assertEquals("hold-lifecycle", field(hold, "kind"));
         assertEquals("quorum", field(hold, "waitingFor"));
         Decision left = new WaitForOtherNode(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));

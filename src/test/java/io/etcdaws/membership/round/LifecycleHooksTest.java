@@ -159,7 +159,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         pass(LifecycleHooks.BETWEEN_HEARTBEATS);
         scanned(shutDown);
         expectHeartbeat();
-        assertTrue(last().decision().orElseThrow().fix().contains("the bucket is gone"));
+        assertTrue(last().decision().orElseThrow().fix().toString().contains("the bucket is gone"));
         saves.next().answer().complete("saved");
 
         pass(Duration.ZERO);

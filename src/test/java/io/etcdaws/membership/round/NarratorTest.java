@@ -16,6 +16,7 @@ import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,7 @@ class NarratorTest {
     }
 
     private static Wait waitFor(String what) {
-        return new Wait(what, Until.TIME_PASSES, "", REASON);
+        return new Wait(what, Until.TIME_PASSES, Fix.NONE, REASON);
     }
 
     @Test
@@ -124,7 +125,8 @@ class NarratorTest {
 
     @Test
     void logsTheFixForAnEndlessWait() {
-        narrator.logDecision(new Wait("quorum", Until.SAFE, "bring back the others", REASON), T0, Optional.empty());
+        narrator.logDecision(
+                new Wait("quorum", Until.SAFE, Fix.of("bring back the others"), REASON), T0, Optional.empty());
         assertLogged("waiting for quorum: there are data (rule start-with-own-data). To fix: bring back the others");
     }
 }

@@ -20,6 +20,7 @@ import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Sighting;
@@ -130,6 +131,7 @@ class PeriodicMemoryTest {
     }
 
     private static Decision waiting(Rule rule) {
-        return new Decision.Wait("something", Decision.Until.OTHERS_ACT, "", new Reason(rule, "so it is", List.of()));
+        return new Decision.Wait(
+                "something", Decision.Until.OTHERS_ACT, Fix.NONE, new Reason(rule, "so it is", List.of()));
     }
 }

@@ -34,7 +34,7 @@ class ConditionsTest {
 
     private static void has(Kind kind, String message, String fix, Scene scene) {
         Condition found = find(kind, scene).orElseThrow(() -> new AssertionError(conditions(scene)));
-        assertTrue(found.message().contains(message) && found.fix().contains(fix), found::toString);
+        assertTrue(found.message().contains(message) && found.fix().toString().contains(fix), found::toString);
     }
 
     private static void hasNot(Kind kind, Scene scene) {
@@ -262,6 +262,6 @@ class ConditionsTest {
                 found.stream().map(one -> one.kind().name()).collect(Collectors.joining(" ")));
         assertTrue(found.get(0).message().startsWith("ape"));
         assertTrue(found.stream()
-                .allMatch(one -> !one.fix().isBlank() && !one.message().isBlank()));
+                .allMatch(one -> !one.fix().isEmpty() && !one.message().isBlank()));
     }
 }

@@ -144,6 +144,7 @@ public final class Decisions {
         String waiting =
                 waitingFor(decision).map(event -> "waiting for " + event).orElse("");
         String evidence = String.join("\n", decision.reason().evidence());
-        return String.join("\n", decision.reason().why(), waiting, decision.fix(), evidence);
+        return String.join(
+                "\n", decision.reason().why(), waiting, decision.fix().toString(), evidence);
     }
 }

@@ -9,6 +9,7 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,8 @@ class RebuildingTest {
                 Decisions.format(Decider.decide(scene.observation().with(Examination.NONE), scene.policy())),
                 Decisions.format(scene.decide()));
         Condition condition = condition(scene.observation(), scene.policy());
-        assertTrue(condition.message().contains(why) && condition.fix().contains(fix), condition::toString);
+        assertTrue(
+                condition.message().contains(why) && condition.fix().toString().contains(fix), condition::toString);
     }
 
     @Test
@@ -180,7 +182,11 @@ class RebuildingTest {
         Policy off = Defaults.POLICY.with("rebuilds", false).build();
 
         assertEquals(Optional.empty(), Rebuilding.decide(seen, off));
-        assertEquals("etcdctl member remove 3", condition(seen, off).fix());
+        assertEquals(
+                List.of("etcdctl member remove 3"),
+                condition(seen, off).fix().commands().stream()
+                        .map(ShellCommand::line)
+                        .toList());
     }
 
     @ParameterizedTest

@@ -179,7 +179,7 @@ class RestoringTest {
         assertTrue(refusal.reason().why().endsWith("i-0000000b gives no usable answer: certificate required"));
         assertEquals(
                 "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
-                refusal.fix());
+                refusal.fix().toString());
     }
 
     @Test

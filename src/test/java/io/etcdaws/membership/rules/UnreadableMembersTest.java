@@ -45,7 +45,7 @@ class UnreadableMembersTest {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
                 "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
-                Restoring.mayBegin(alone, false).orElseThrow().fix());
+                Restoring.mayBegin(alone, false).orElseThrow().fix().toString());
         assertEquals(Optional.empty(), Restoring.mayBegin(alone, true));
 
         Scene minority = Scene.of("a").nodes("a not-serving", "b unreadable", "c not-serving");

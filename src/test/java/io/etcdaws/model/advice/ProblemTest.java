@@ -41,7 +41,7 @@ class ProblemTest {
     void anotherProcessReadsTheSameStepsThatWereShown() {
         assertEquals(FIX, Fix.from(FIX.shown()));
         assertEquals(
-                new Fix.Shown("if it exits, delete the note", "rm '/a b'", List.of("rm", "/a b"), "i-00000002"),
+                new Fix.Shown("If it exits, delete the note", "rm '/a b'", List.of("rm", "/a b"), "i-00000002"),
                 FIX.shown().get(2));
     }
 }

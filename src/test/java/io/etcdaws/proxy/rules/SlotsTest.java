@@ -3,6 +3,7 @@ package io.etcdaws.proxy.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.Address;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,7 @@ class SlotsTest {
                         .toList());
         assertEquals(
                 List.of("HAProxy's list lacks a member"),
-                routing.faults().stream().map(Routing.Fault::text).toList());
+                routing.faults().stream().map(Problem::text).toList());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
@@ -360,9 +361,11 @@ public record DataChoice(Criteria criteria, KnownData known, Observation seen) {
                 .toList();
         return unread.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ids(unread) + " may have newer data, but no etcd answers there. Bring back "
-                        + NodeFault.fixesFor(unread, seen) + ". "
-                        + NodeFault.LAST_RESORT + ". Then run this command again");
+                : Optional.of(Fix.of(ids(unread) + " may have newer data, but no etcd answers there")
+                        .then(NodeFault.toBringBack(unread, seen))
+                        .then(NodeFault.LAST_RESORT)
+                        .then("then run this command again")
+                        .toString());
     }
 
     /** Data that has got later changes since the plan was made, although the operator wants the latest. */

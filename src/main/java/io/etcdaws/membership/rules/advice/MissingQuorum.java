@@ -6,6 +6,8 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
@@ -19,10 +21,8 @@ import java.util.stream.Stream;
 
 /** Says how a cluster without quorum gets one again. It advises a restore first only if no other step can help. */
 public record MissingQuorum(ClusterView view, Observation seen) {
-    public static final String RESTORE = "etcd-aws snapshot restore latest";
-
-    public static String toFinishRestoreOn(InstanceId node) {
-        return "let the restore finish. If it was interrupted, run the same command again on " + node;
+    public static Fix toFinishRestoreOn(InstanceId node) {
+        return Fix.of("let the restore finish. If it was interrupted, run the same command again on " + node);
     }
 
     public Condition condition() {
@@ -36,7 +36,9 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         if (voters == 0) {
             return condition(
                     "has no quorum, and no member that answers knows the others",
-                    "start etcd on the other nodes that have its data. If there are none: " + RESTORE);
+                    Fix.of(
+                            "start etcd on the other nodes that have its data. If there are none, restore the cluster",
+                            OwnCommand.RESTORE_LATEST));
         }
         List<Member> missing = view.voters().stream()
                 .filter(voter -> ClusterFinder.isUnresponsive(view.stateOf(voter)))
@@ -52,7 +54,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         Optional<Member> emptied = Self.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
                 Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
-        String fix = voters - lost.size() < ClusterView.quorumOf(voters)
+        Fix fix = voters - lost.size() < ClusterView.quorumOf(voters)
                 ? toRestoreWithout(lost)
                 : toBringBack(
                         missing.stream().filter(voter -> !lost.contains(voter)).toList());
@@ -60,42 +62,44 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                 ? condition(finding, fix)
                 : condition(
                         finding + ", and this node's member cannot vote, because its data directory is empty",
-                        "put this node's data back if you have moved it. Otherwise " + fix);
+                        fix.after("put this node's data back if you have moved it. Otherwise "));
     }
 
     private boolean hasLostItsData(Member own) {
         return seen.dataDirectory().isEmpty() && (own.started() || Self.hasRunHere(own, view, seen));
     }
 
-    private Condition condition(String finding, String fix) {
+    private Condition condition(String finding, Fix fix) {
         return new Condition(Condition.Kind.NO_QUORUM, "cluster " + view.id() + " " + finding, fix);
     }
 
-    private String toBringBack(List<Member> missing) {
+    private Fix toBringBack(List<Member> missing) {
         if (missing.isEmpty()) {
-            return "check that the members can reach each other on their peer port";
+            return Fix.of("check that the members can reach each other on their peer port");
         }
         Map<NodeFault, List<Member>> faults = missing.stream()
                 .collect(Collectors.groupingBy(
                         voter -> NodeFault.of(voter, view, seen), TreeMap::new, Collectors.toList()));
         return faults.entrySet().stream()
-                        .map(it -> names(it.getValue()) + ": " + it.getKey().fixFor(instancesOf(it.getValue())))
-                        .collect(Collectors.joining(". Bring back ", "bring back ", ""))
-                + ". " + NodeFault.LAST_RESORT + ". Only if too few come back: "
-                + RESTORE;
+                .map(it -> it.getKey().toBringBack(it.getValue(), instancesOf(it.getValue())))
+                .reduce(Fix.NONE, Fix::then)
+                .then(NodeFault.LAST_RESORT)
+                .then("only if too few come back, restore the cluster", OwnCommand.RESTORE_LATEST);
     }
 
-    private Stream<InstanceId> instancesOf(List<Member> members) {
-        return members.stream().flatMap(it -> seen.sightingOf(it).flatMap(Sighting::instance).stream());
+    private List<InstanceId> instancesOf(List<Member> members) {
+        return members.stream()
+                .flatMap(it -> seen.sightingOf(it).flatMap(Sighting::instance).stream())
+                .toList();
     }
 
     /** A node that has data may have later changes than the newest snapshot. */
-    private String toRestoreWithout(List<Member> lost) {
+    private Fix toRestoreWithout(List<Member> lost) {
         List<Member> left =
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
         String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
-        return "restore a snapshot on " + where + ": " + RESTORE
-                + ". The others then join it. See \"Quorum lost\" in docs/runbooks.md";
+        return Fix.of("restore the cluster on " + where, OwnCommand.RESTORE_LATEST)
+                .then("the others then join it. See \"Quorum lost\" in docs/runbooks.md");
     }
 
     private static String names(List<Member> members) {
@@ -110,18 +114,17 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                                 && peer.getValue() instanceof PeerState.MemberWithData);
     }
 
-    /** What a node with bad data advises before a restore. The text ends where the advice to restore begins. */
-    public static String beforeRestoreOfBadData(Observation seen) {
+    /** What a node with bad data advises. The words say where and how to restore, which is the last step. */
+    public static Fix toReplaceBadData(Observation seen, String restore) {
+        Fix last = Fix.of(restore, OwnCommand.RESTORE_LATEST);
         if (isAlone(seen)) {
-            return "the group has no other node, so ";
+            return last.after("the group has no other node, so ");
         }
         List<Instance> down = seen.otherInstances()
                 .filter(it -> !it.state().terminal()
                         && seen.etcdOn(it).flatMap(PeerState::reportedCluster).isEmpty())
                 .toList();
-        String first = down.isEmpty()
-                ? "etcd already runs on the other nodes"
-                : "bring back " + NodeFault.fixesFor(down, seen);
-        return first + ". If the others cannot have a quorum without this node, ";
+        Fix first = down.isEmpty() ? Fix.of("etcd already runs on the other nodes") : NodeFault.toBringBack(down, seen);
+        return first.then(last.after("if the others cannot have a quorum without this node, "));
     }
 }

@@ -4,6 +4,9 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -13,47 +16,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Why the etcd of an instance does not serve with quorum, and the one step that helps. All advice about a single node comes from here. */
 public enum NodeFault {
-    INSTANCE_STOPPED("start the instance: aws ec2 start-instances --instance-ids"),
-    INSTANCE_STARTING("wait until the instance has booted"),
-    ETCD_STOPPED("start etcd there (systemctl start etcd). If it waits or exits, see: journalctl -u etcd -u etcd-aws"),
-    ETCD_HELD_BACK("etcd has no good data to start with here. To see what this node waits for, run: etcd-aws plan"),
-    ETCD_HANGS("etcd hangs there. If it does not recover within a minute, restart it: systemctl restart etcd"),
-    UNREACHABLE("open ports 2379 and 2380 between the nodes. If they are open, reboot the instance"),
-    REJECTS(
-            "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme and etcd.tls.*"),
-    CLIENT_PORT_UNREADABLE(UnreadableMembers.FIX),
+    INSTANCE_STOPPED,
+    INSTANCE_STARTING,
+    ETCD_STOPPED,
+    ETCD_HELD_BACK,
+    ETCD_HANGS,
+    UNREACHABLE,
+    REJECTS,
+    CLIENT_PORT_UNREADABLE,
     /** From outside, a member that is still reading its log looks the same. */
-    CUT_OFF(
-            "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions"),
+    CUT_OFF,
     /** Nothing is wrong with this node. */
-    TOO_FEW_OTHERS("nothing on that node: too few other members run");
+    TOO_FEW_OTHERS;
 
     public static final String LAST_RESORT =
             "Terminate an instance only if it cannot come back, because its data is lost with it";
 
-    private final String fix;
-
-    NodeFault(String fix) {
-        this.fix = fix;
+    public static Fix fixFor(Instance instance, Observation seen) {
+        return of(instance, seen).fixFor(List.of(instance.id()));
     }
 
-    public static String fixFor(Instance instance, Observation seen) {
-        return of(instance, seen).fixFor(Stream.of(instance.id()));
-    }
-
-    /** The words after "bring back". They have the step for each instance, because only one of the steps may help. */
-    public static String fixesFor(List<Instance> instances, Observation seen) {
+    /** It has the step for each instance, because only one of the steps may help. */
+    public static Fix toBringBack(List<Instance> instances, Observation seen) {
         Map<NodeFault, List<InstanceId>> faults = instances.stream()
                 .collect(Collectors.groupingBy(
                         it -> of(it, seen), TreeMap::new, Collectors.mapping(Instance::id, Collectors.toList())));
         return faults.entrySet().stream()
-                .map(it -> it.getValue().stream().map(InstanceId::toString).collect(Collectors.joining(", ")) + ": "
-                        + it.getKey().fixFor(it.getValue().stream()))
-                .collect(Collectors.joining(". Bring back "));
+                .map(it -> it.getKey().toBringBack(it.getValue(), it.getValue()))
+                .reduce(Fix.NONE, Fix::then);
     }
 
     private static NodeFault of(Instance instance, Observation seen) {
@@ -74,8 +67,36 @@ public enum NodeFault {
                 : this;
     }
 
-    String fixFor(Stream<InstanceId> instances) {
-        return this == INSTANCE_STOPPED ? fix + instances.map(id -> " " + id).collect(Collectors.joining()) : fix;
+    /** The names are those of the instances, or of their members. */
+    Fix toBringBack(List<?> names, List<InstanceId> instances) {
+        return fixFor(instances)
+                .after("bring back " + names.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ": ");
+    }
+
+    private Fix fixFor(List<InstanceId> instances) {
+        return switch (this) {
+            case INSTANCE_STOPPED -> Fix.of("start the instance", ToolCommand.startInstances(instances));
+            case INSTANCE_STARTING -> Fix.of("wait until the instance has booted");
+            case ETCD_STOPPED ->
+                Fix.of("start etcd there", ToolCommand.START_ETCD)
+                        .then("if it waits or exits, read the logs", ToolCommand.BOTH_LOGS);
+            case ETCD_HELD_BACK ->
+                Fix.of("etcd has no good data to start with here. See what this node waits for", OwnCommand.PLAN);
+            case ETCD_HANGS ->
+                Fix.of(
+                        "etcd hangs there. If it does not recover within a minute, restart it",
+                        ToolCommand.RESTART_ETCD);
+            case UNREACHABLE ->
+                Fix.of("open ports 2379 and 2380 between the nodes. If they are open, reboot the instance");
+            case REJECTS ->
+                Fix.of(
+                        "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme and etcd.tls.*");
+            case CLIENT_PORT_UNREADABLE -> Fix.of(UnreadableMembers.FIX);
+            case CUT_OFF ->
+                Fix.of(
+                        "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions");
+            case TOO_FEW_OTHERS -> Fix.of("nothing on that node: too few other members run");
+        };
     }
 
     /** The fault of a member that does not serve with quorum. */

@@ -4,6 +4,8 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -26,8 +28,13 @@ public sealed interface Decision {
     }
 
     /** What an operator can do so that another decision follows; empty if nothing. */
-    default String fix() {
-        return "";
+    default Fix fix() {
+        return Fix.NONE;
+    }
+
+    /** The reason, with the fix. */
+    default Problem problem() {
+        return new Problem(reason().why(), fix());
     }
 
     <R> R accept(Visitor<R> visitor);
@@ -214,7 +221,7 @@ public sealed interface Decision {
     }
 
     /** Extend the lifecycle action that holds this instance. */
-    record HoldLifecycle(Transition transition, String waitingFor, String fix, Reason reason) implements Decision {
+    record HoldLifecycle(Transition transition, String waitingFor, Fix fix, Reason reason) implements Decision {
         @Override
         public String summary() {
             return switch (transition) {
@@ -253,17 +260,22 @@ public sealed interface Decision {
     }
 
     /** Nothing can be done until {@code waitingFor} has happened; observe again. */
-    record Wait(String waitingFor, Until until, String fix, Reason reason) implements Decision {
+    record Wait(String waitingFor, Until until, Fix fix, Reason reason) implements Decision {
+        /** For a fix that has no command. */
         public static Wait untilSafe(String waitingFor, String fix, Reason reason) {
+            return untilSafe(waitingFor, Fix.of(fix), reason);
+        }
+
+        public static Wait untilSafe(String waitingFor, Fix fix, Reason reason) {
             return new Wait(waitingFor, Until.SAFE, fix, reason);
         }
 
         public static Wait forOthers(String waitingFor, Reason reason) {
-            return new Wait(waitingFor, Until.OTHERS_ACT, "", reason);
+            return new Wait(waitingFor, Until.OTHERS_ACT, Fix.NONE, reason);
         }
 
         public static Wait forTime(String waitingFor, Reason reason) {
-            return new Wait(waitingFor, Until.TIME_PASSES, "", reason);
+            return new Wait(waitingFor, Until.TIME_PASSES, Fix.NONE, reason);
         }
 
         @Override
@@ -283,7 +295,12 @@ public sealed interface Decision {
     }
 
     /** To continue would risk data or quorum, and waiting does not help. */
-    record Refuse(String fix, Reason reason) implements Decision {
+    record Refuse(Fix fix, Reason reason) implements Decision {
+        /** For a fix that has no command. */
+        public Refuse(String fix, Reason reason) {
+            this(Fix.of(fix), reason);
+        }
+
         @Override
         public String summary() {
             return "stop and ask for an operator";

@@ -8,6 +8,8 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
@@ -21,6 +23,8 @@ import java.util.Optional;
  */
 public record RootVolume(Member own, ClusterView view, Observation observation, Policy policy) {
     private static final Rule RULE = Rule.REPLACE_ROOT_VOLUME;
+    private static final Fix TO_FIND_THE_CAUSE = Fix.of("find the cause", OwnCommand.DOCTOR);
+
     private static final String WHY = "the group replaces the root volume of this instance, which reboots it";
 
     public Optional<Decision> decide() {
@@ -45,10 +49,10 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
             String fix =
                     "repair the other members, or grow the group to three instances. If etcd's data is on another volume and it"
                             + " may be unavailable for a while, complete the terminate hook yourself";
-            return Optional.of(hold("a quorum of healthy voters without this one", fix));
+            return Optional.of(hold("a quorum of healthy voters without this one", Fix.of(fix)));
         }
         return view.whyAllAreNeeded(observation.group().desiredInstances())
-                .map(needed -> hold("the other members: " + needed, "etcd-aws doctor"));
+                .map(needed -> hold("the other members: " + needed, TO_FIND_THE_CAUSE));
     }
 
     /** Without them, the others may no longer be a quorum. */
@@ -59,7 +63,7 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
                         .filter(Instance::isLeaving)
                         .isPresent())
                 .findFirst()
-                .map(voter -> hold(voter + " to leave the cluster", "etcd-aws doctor"));
+                .map(voter -> hold(voter + " to leave the cluster", TO_FIND_THE_CAUSE));
     }
 
     /** Another instance that is released, and reboots at any moment. No member leaves meanwhile if it can wait. */
@@ -74,7 +78,7 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
 
     /** Of those that wait, the lowest id goes first. After a while, the group's answer shows one that has gone just before. */
     private Optional<Decision> waitForTurn() {
-        String fix = "wait; the instances go one at a time";
+        Fix fix = Fix.of("wait; the instances go one at a time");
         if (observation.lifecycleSeenFor().compareTo(policy.confirmAfter()) < 0) {
             return Optional.of(hold("the group to show whether another instance goes first", fix));
         }
@@ -93,7 +97,7 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
                 .isPresent();
     }
 
-    private Decision hold(String waitingFor, String fix) {
+    private Decision hold(String waitingFor, Fix fix) {
         return new HoldLifecycle(Transition.TERMINATING, waitingFor, fix, RULE.because(WHY, Describe.members(view)));
     }
 }

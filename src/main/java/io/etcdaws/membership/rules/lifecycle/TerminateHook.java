@@ -9,6 +9,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Transition;
@@ -71,7 +72,7 @@ public final class TerminateHook {
     }
 
     /** Waits, and extends the hook meanwhile if it holds this instance. */
-    public static Decision waitAndExtend(String waitingFor, String fix, Reason reason, Observation observation) {
+    public static Decision waitAndExtend(String waitingFor, Fix fix, Reason reason, Observation observation) {
         return observation.waitsAt(Transition.TERMINATING)
                 ? new HoldLifecycle(Transition.TERMINATING, waitingFor, fix, reason)
                 : Wait.untilSafe(waitingFor, fix, reason);

@@ -333,7 +333,7 @@ class DataChoiceTest {
         Candidate snapshot = snapshot(10);
         nodes.put(2, new PeerState.Silent("timed out", false, true));
 
-        assertRefusesUntilTheLossIsAccepted(snapshot, "restart it: systemctl restart etcd");
+        assertRefusesUntilTheLossIsAccepted(snapshot, "restart it:\n  systemctl restart etcd");
     }
 
     @Test
@@ -342,7 +342,7 @@ class DataChoiceTest {
         nodes.put(2, STOPPED);
         nodes.put(3, new PeerState.Silent("timed out", false, true));
 
-        assertRefusesUntilTheLossIsAccepted(snapshot, "-u etcd-aws. Bring back i-0000000c: etcd hangs there");
+        assertRefusesUntilTheLossIsAccepted(snapshot, "-u etcd-aws\nBring back i-0000000c: etcd hangs there");
     }
 
     @Test

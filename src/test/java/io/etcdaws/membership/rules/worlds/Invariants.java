@@ -431,7 +431,7 @@ final class Invariants {
         require("a decision says why", !decision.reason().why().isBlank());
         require("a wait says for what", Decisions.waitingFor(decision).stream().noneMatch(String::isBlank));
         if (waits(decision, Until.SAFE) || decision instanceof HoldLifecycle || decision instanceof Refuse) {
-            require("the operator is told what to do", !decision.fix().isBlank());
+            require("the operator is told what to do", !decision.fix().isEmpty());
         }
         if (waits(decision, Until.TIME_PASSES)) {
             require("a wait for time ends with time", !waits(Decider.decide(world.later(), policy), Until.TIME_PASSES));
