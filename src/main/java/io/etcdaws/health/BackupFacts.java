@@ -119,7 +119,7 @@ public record BackupFacts(
                         "cannot tell whether it keeps versions: " + e.getMessage(),
                         Fix.of(
                                 "update the stack. For your own role, allow what this command prints",
-                                OwnCommand.IAM_POLICY_FOR_SNAPSHOTS));
+                                OwnCommand.iamPolicyForSnapshots(String.valueOf(location.getAuthority()))));
             }
         });
     }

@@ -145,7 +145,7 @@ public final class DoctorCommand implements Query {
             boolean ok,
             String finding,
             @Nullable String fix,
-            @Nullable List<Fix.Shown> steps) {
+            @Nullable List<Fix.Shown> advice) {
         static Line of(Check check) {
             Optional<Fix> fix = check.problem().map(Problem::fix);
             return new Line(

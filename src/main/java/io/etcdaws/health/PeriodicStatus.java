@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
 public record PeriodicStatus(
         @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
-    /** Earlier versions show no steps. */
+    /** Earlier versions show no advice. */
     record Shown(
             String kind,
             String message,
             String fix,
-            @Nullable List<Fix.Shown> steps) {}
+            @Nullable List<Fix.Shown> advice) {}
 
     /** Without those of a kind that this version does not know. */
     public Optional<List<Condition>> open() {
@@ -59,7 +59,9 @@ public record PeriodicStatus(
         return Stream.of(Condition.Kind.values())
                 .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
                 .map(kind -> new Condition(
-                        kind, shown.message(), shown.steps() == null ? Fix.of(shown.fix()) : Fix.from(shown.steps())));
+                        kind,
+                        shown.message(),
+                        shown.advice() == null ? Fix.of(shown.fix()) : Fix.from(shown.advice())));
     }
 
     /** Tells from its lock why periodic mode has not answered. */

@@ -24,7 +24,7 @@ public final class Json {
                     problem.text(), problem.fix().toString(), problem.fix().shown()));
 
     /** The fix is there twice: as text for people, and as steps for programs. */
-    private record ShownProblem(String text, String fix, List<Fix.Shown> steps) {}
+    private record ShownProblem(String text, String fix, List<Fix.Shown> advice) {}
 
     private static final Gson GSON = new GsonBuilder()
             .setPrettyPrinting()

@@ -23,9 +23,9 @@ record NodeStatus(
     static final NodeStatus NONE = new NodeStatus(List.of(), null, List.of(), null);
 
     record ReportedDecision(
-            String why, List<String> evidence, @Nullable List<Fix.Shown> steps) {}
+            String why, List<String> evidence, @Nullable List<Fix.Shown> advice) {}
 
-    record ReportedCondition(String kind, String message, List<Fix.Shown> steps) {}
+    record ReportedCondition(String kind, String message, List<Fix.Shown> advice) {}
 
     /** Identified by its number, because the reported times may change. */
     record ReportedRound(
@@ -61,9 +61,9 @@ record NodeStatus(
         Stream<Problem> found = conditions.stream()
                 // The sandbox reports a frozen etcd itself, with its own command.
                 .filter(it -> !it.kind().equals("etcd-hangs"))
-                .map(it -> new Problem(it.message(), Fix.from(it.steps())));
+                .map(it -> new Problem(it.message(), Fix.from(it.advice())));
         Stream<Problem> waiting = Stream.ofNullable(decision)
-                .map(it -> new Problem(it.why(), Fix.from(Objects.requireNonNullElse(it.steps(), List.of()))))
+                .map(it -> new Problem(it.why(), Fix.from(Objects.requireNonNullElse(it.advice(), List.of()))))
                 .filter(problem -> stuck && !problem.fix().isEmpty());
         return Stream.concat(found, waiting);
     }

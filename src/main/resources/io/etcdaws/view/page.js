@@ -82,7 +82,7 @@ function drawHead(view, now) {
   setText($("detail"), view.detail);
   list($("problems"), "problem", view.problems, (problem) => problem.text, (element, problem) => {
     fill(element, problem);
-    setAdvice(element.querySelector(".advice"), problem.steps);
+    setAdvice(element.querySelector(".advice"), problem.advice);
   });
   set(document, { title: `${view.answer.text} – ${view.title}` });
 }

@@ -24,12 +24,7 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
         if (!stored.isKnownTo(role)) {
             for (CheckName name : List.of(CheckName.SNAPSHOTS, CheckName.CHANGES, CheckName.RESTORE_DRILL)) {
                 list.add(stored.problem()
-                        .map(why -> Check.failed(
-                                name,
-                                "cannot check the backup: " + why,
-                                Fix.of(
-                                        "let this machine use the store. For the network, see docs/networks.md. For the permissions, run",
-                                        OwnCommand.IAM_POLICY_FOR_SNAPSHOTS)))
+                        .map(why -> Check.failed(name, "cannot check the backup: " + why, toUseTheStore()))
                         .orElseGet(() -> Check.warning(
                                 name,
                                 "this machine does not know where the backup is",
@@ -58,6 +53,18 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
             list.fail(CheckName.RESTORE_DRILL, finding, Fix.of("run a drill", OwnCommand.VERIFY_SNAPSHOT));
         }
         list.end(CheckName.RESTORE_DRILL, drill == null ? "none is due yet" : "the last one was good, on " + drill);
+    }
+
+    private Fix toUseTheStore() {
+        Fix fix = Fix.of("let this machine use the store");
+        return facts.stored()
+                .backups()
+                .location()
+                .filter(url -> url.startsWith("s3://"))
+                .map(url -> fix.then(
+                        "for the network, see docs/networks.md. For the permissions, run",
+                        OwnCommand.iamPolicyForSnapshots(url.split("/", -1)[2])))
+                .orElse(fix);
     }
 
     private void reportNoSnapshot() {

@@ -232,7 +232,7 @@ public final class Status implements RoundListener {
         json.add("kind", Json.tree(condition.kind()));
         json.addProperty("message", condition.message());
         json.addProperty("fix", condition.fix().toString());
-        json.add("steps", Json.tree(condition.fix().shown()));
+        json.add("advice", Json.tree(condition.fix().shown()));
         OldNames.addToCondition(json);
         return json;
     }

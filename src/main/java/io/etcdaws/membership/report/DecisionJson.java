@@ -108,7 +108,7 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     private DecisionJson with(Fix fix) {
-        json.add("steps", Json.tree(fix.shown()));
+        json.add("advice", Json.tree(fix.shown()));
         return with("fix", fix.toString());
     }
 

@@ -20,7 +20,7 @@ public final class OwnCommand {
     public static final ShellCommand RESTART_ETCD_DRY_RUN = own("restart-etcd --dry-run");
     public static final ShellCommand RENEW_CERTIFICATES = own("certificates renew");
     public static final ShellCommand IAM_POLICY = own("iam-policy");
-    public static final ShellCommand IAM_POLICY_FOR_SNAPSHOTS = own("iam-policy snapshots");
+
     public static final ShellCommand SAVE_SNAPSHOT = own("snapshot save");
     public static final ShellCommand LIST_SNAPSHOTS = own("snapshot list");
     public static final ShellCommand VERIFY_SNAPSHOT = own("snapshot verify");
@@ -41,6 +41,10 @@ public final class OwnCommand {
 
     public static ShellCommand listSnapshotsAsOf(Instant time) {
         return own("snapshot list --as-of", time);
+    }
+
+    public static ShellCommand iamPolicyForSnapshots(String bucket) {
+        return own("iam-policy snapshots --bucket", bucket);
     }
 
     public static ShellCommand listSnapshotsFrom(String url) {

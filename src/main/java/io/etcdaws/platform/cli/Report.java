@@ -71,7 +71,7 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
         JsonElement document = json.deepCopy();
         if (document instanceof JsonObject object && problem.isPresent()) {
             object.addProperty("error", problem.get().toString());
-            object.add("steps", Json.tree(problem.get().fix().shown()));
+            object.add("advice", Json.tree(problem.get().fix().shown()));
             object.addProperty("exitCode", exitCode.code());
         }
         return Json.text(document);
