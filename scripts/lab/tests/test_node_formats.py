@@ -114,7 +114,7 @@ class FirstFormatTest(NodeTest):
             ("new-ca.pem new-ca-key.pem", "new-ca.pem", "new-ca.pem"),
         ):
             said = root.run(f"cd /root; cat {files} >authority.pem; etcd-aws setup --again")
-            self.assertIn("run: etcd-aws restart-etcd", said)
+            self.assertIn("run:\n  etcd-aws restart-etcd", said)
             root.run(f"cd /root; openssl verify -CAfile {signer} {PKI}/node.pem; cat {trusted} | cmp - {PKI}/ca.pem")
 
     def test_whatWouldSplitTheClusterOrCannotSignIsRefused(self) -> None:

@@ -10,6 +10,8 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.CommandFailed;
@@ -110,7 +112,10 @@ final class EtcdRestart implements AutoCloseable {
             close();
         }
         if (!retry.pause()) {
-            throw new CommandFailed(ExitCode.REFUSED, reason);
+            Fix fix = then == Phase.RESTARTED
+                    ? Fix.of("find the cause in etcd's log", ToolCommand.LOG_OF_ETCD)
+                    : Fix.NONE;
+            throw new CommandFailed(ExitCode.REFUSED, reason, fix);
         }
         return then;
     }

@@ -3,6 +3,9 @@ package io.etcdaws.membership;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Pause;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -105,17 +108,22 @@ public final class PauseCommand implements Change<PauseRequest> {
                 : report("", pause, missing)
                         .failing(
                                 ExitCode.TIMED_OUT,
-                                (endsFirst ? "the pause has ended, and" : "the group is paused, but")
-                                        + " these nodes have not confirmed it: " + String.join(", ", missing) + ". "
-                                        + whyUnconfirmed(wait, round, endsFirst ? FOR : Options.TIMEOUT));
+                                whyUnconfirmed(wait, round, endsFirst ? FOR : Options.TIMEOUT)
+                                        .after((endsFirst ? "the pause has ended, and" : "the group is paused, but")
+                                                + " these nodes have not confirmed it: " + String.join(", ", missing)
+                                                + ". "));
     }
 
     /** A node is only at fault if it has had the time to read the pause, and to confirm it. */
-    private static String whyUnconfirmed(Duration waited, Duration round, Option<Duration> limit) {
+    private static Problem whyUnconfirmed(Duration waited, Duration round, Option<Duration> limit) {
         return waited.compareTo(round.multipliedBy(ROUNDS_TO_CONFIRM)) < 0
-                ? "A node reads the pause only every " + Describe.duration(round) + ". Run this again with a longer "
-                        + limit.name() + ", or without it"
-                : "They run an earlier release of etcd-aws, which ignores a pause, or no periodic mode, or their clock is ahead. Upgrade them, or run there: systemctl stop etcd-aws";
+                ? Problem.of("A node reads the pause only every " + Describe.duration(round)
+                        + ". Run this again with a longer " + limit.name() + ", or without it")
+                : new Problem(
+                        "They run an earlier release of etcd-aws, which ignores a pause, or no periodic mode, or their clock is ahead",
+                        Fix.of(
+                                "until you have corrected that, stop periodic mode there",
+                                ToolCommand.STOP_PERIODIC_MODE));
     }
 
     /** Returns the running instances that have not confirmed in time. */

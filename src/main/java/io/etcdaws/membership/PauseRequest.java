@@ -2,6 +2,8 @@ package io.etcdaws.membership;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -31,12 +33,15 @@ record PauseRequest(Pause pause, Observation seen) {
                     .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));
         } catch (CommandFailed e) {
             boolean denied = e.getCause() instanceof AwsFailure cause && cause.kind() == AwsFailure.Kind.DENIED;
-            String toAllow = ". The role of the instances needs autoscaling:CreateOrUpdateTags for the tags "
-                    + Pause.TAG + " and " + Pause.CONFIRMATION_TAG + ": update the stack, or see etcd-aws iam-policy";
+            Fix toAllow = Fix.of(
+                    "the role of the instances needs autoscaling:CreateOrUpdateTags for the tags " + Pause.TAG + " and "
+                            + Pause.CONFIRMATION_TAG
+                            + ": update the stack. For your own role, allow what this command prints",
+                    OwnCommand.IAM_POLICY);
             throw new CommandFailed(
                     ExitCode.AWS,
-                    "cannot " + (pause.isResume() ? "end the pause" : "pause the group") + ": " + e.getMessage()
-                            + (denied ? toAllow : ". Run this again"));
+                    "cannot " + (pause.isResume() ? "end the pause" : "pause the group") + ": " + e.getMessage(),
+                    denied ? toAllow : Fix.of("run this again"));
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.etcdaws.proxy;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.proxy.rules.Destination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import io.etcdaws.proxy.rules.Routing;
@@ -79,7 +82,7 @@ public record Haproxy(Path directory) {
         if (!ProcessHandle.of(Long.parseLong(field("show info", "Pid")))
                 .map(ProcessHandle::destroy)
                 .orElse(false)) {
-            throw new IOException("cannot restart HAProxy. Run: systemctl restart etcd-aws-proxy");
+            throw new IoProblem("cannot restart HAProxy", Fix.of("restart it yourself", ToolCommand.RESTART_PROXY));
         }
     }
 

@@ -43,8 +43,7 @@ public final class RollingRestart {
     }
 
     private static RestartStep untilHealthy() {
-        return new RestartStep.Delay(
-                "etcd on this node is not healthy yet after its restart; see journalctl -u etcd", Phase.RESTARTED);
+        return new RestartStep.Delay("etcd on this node is not healthy yet after its restart", Phase.RESTARTED);
     }
 
     /** Whether etcd on this node is healthy and up to date again. */

@@ -18,6 +18,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Node;
@@ -163,11 +165,14 @@ public final class OwnData {
             return Optional.empty();
         }
         PeerUrl configured = policy.peerUrl(own.get(0).host());
+        Fix toChange = Fix.of(
+                        "To change it, replace MEMBER_ID with the id of this member",
+                        ToolCommand.setPeerUrl(configured.toString()))
+                .then("then delete the peers file, and restart etcd");
         return Optional.of(
                 "etcd.peer-scheme and etcd.peer-port give the peer URL " + configured + ", but the peers file keeps "
                         + own.get(0)
-                        + ", because the other members may only know that one. To change it, run etcdctl member update"
-                        + " MEMBER_ID --peer-urls=" + configured + ", delete the peers file, and restart etcd");
+                        + ", because the other members may only know that one. " + toChange);
     }
 
     private static boolean isGivenUp(DataDirectory data, Policy policy) {

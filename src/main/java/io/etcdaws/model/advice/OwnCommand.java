@@ -8,6 +8,7 @@ public final class OwnCommand {
     /** The first word of each. */
     public static final String PROGRAM = "etcd-aws";
 
+    public static final ShellCommand HELP = own("help");
     public static final ShellCommand STATUS = own("status");
     public static final ShellCommand STATUS_OF_A_GROUP = own("status --group NAME");
     public static final ShellCommand DOCTOR = own("doctor");
@@ -19,6 +20,8 @@ public final class OwnCommand {
     public static final ShellCommand RESTART_ETCD = own("restart-etcd");
     public static final ShellCommand RESTART_ETCD_DRY_RUN = own("restart-etcd --dry-run");
     public static final ShellCommand RENEW_CERTIFICATES = own("certificates renew");
+    public static final ShellCommand SETUP_AGAIN = own("setup --again");
+    public static final ShellCommand SETUP_WITH_OLD_ETCD = own("setup --again --etcd OLD");
     public static final ShellCommand IAM_POLICY = own("iam-policy");
 
     public static final ShellCommand SAVE_SNAPSHOT = own("snapshot save");

@@ -13,6 +13,9 @@ public final class ToolCommand {
     public static final ShellCommand STOP_PERIODIC_MODE = Words.of("systemctl stop etcd-aws");
     public static final ShellCommand RESTART_PERIODIC_MODE = Words.of("systemctl restart etcd-aws");
 
+    public static final ShellCommand STOP_BOTH = Words.of("systemctl stop etcd-aws etcd");
+    public static final ShellCommand REFRESH_CERTIFICATES = Words.of("systemctl start etcd-aws-certificates");
+    public static final ShellCommand STATE_OF_ETCD = Words.of("systemctl status etcd");
     public static final ShellCommand STATE_OF_PERIODIC_MODE = Words.of("systemctl status etcd-aws");
 
     public static final ShellCommand RESTART_PROXY = Words.of("systemctl restart etcd-aws-proxy");
@@ -20,6 +23,7 @@ public final class ToolCommand {
 
     public static final ShellCommand LOG_OF_ETCD = Words.of("journalctl -u etcd");
     public static final ShellCommand LOG_OF_PERIODIC_MODE = Words.of("journalctl -u etcd-aws");
+    public static final ShellCommand END_OF_ALL_LOGS = Words.of("journalctl -e");
     public static final ShellCommand BOTH_LOGS = Words.of("journalctl -u etcd -u etcd-aws");
 
     public static final ShellCommand DISARM_ALARMS = Words.of("etcdctl alarm disarm");
@@ -40,6 +44,23 @@ public final class ToolCommand {
 
     public static ShellCommand removeMember(MemberId member) {
         return Words.of("etcdctl member remove", member);
+    }
+
+    /** The operator must replace MEMBER_ID. */
+    public static ShellCommand setPeerUrl(String url) {
+        return Words.of("etcdctl member update MEMBER_ID", "--peer-urls=" + url);
+    }
+
+    public static ShellCommand logOf(String unit) {
+        return Words.of("journalctl -u", unit);
+    }
+
+    public static ShellCommand move(String from, String to) {
+        return Words.of("mv", from, to);
+    }
+
+    public static ShellCommand copyContent(String fromDirectory, String toDirectory) {
+        return Words.of("cp -a", fromDirectory + "/.", toDirectory);
     }
 
     public static ShellCommand delete(String file) {

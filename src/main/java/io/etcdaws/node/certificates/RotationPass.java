@@ -2,14 +2,19 @@ package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.Rotation;
 import io.etcdaws.node.rules.certificates.StoredValue;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.IoProblem;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Stores the next pass of a rotation in the authority's source. Each node then applies it by itself. */
@@ -23,18 +28,24 @@ public record RotationPass(TlsSite site) {
         StoredValue found = site.sources().readAuthority(source, node);
         Authority authority = Authority.parse(found.content());
         if (!node.separatesClients()) {
-            throw new IOException(
-                    node.has(PkiFile.NODE)
-                            ? source
-                                    + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md; nothing was changed"
-                            : "this node has no certificate yet; nothing was changed. Run: etcd-aws certificates renew");
+            throw node.has(PkiFile.NODE)
+                    ? new IOException(
+                            source
+                                    + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md; nothing was changed")
+                    : new IoProblem(
+                            "this node has no certificate yet; nothing was changed",
+                            Fix.of("get one", OwnCommand.RENEW_CERTIFICATES));
         }
         if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
-            throw new IOException(
-                    "not all members are healthy; nothing was changed. For the reason, run: etcd-aws restart-etcd --dry-run");
+            throw new IoProblem(
+                    "not all members are healthy; nothing was changed",
+                    Fix.of("find the reason", OwnCommand.RESTART_ETCD_DRY_RUN));
         }
-        TlsSources.refuse(
-                Rotation.objection(askMembers(node, authority), X509.subjects(authority.trustedForClients())));
+        Optional<Problem> objection =
+                Rotation.objection(askMembers(node, authority), X509.subjects(authority.trustedForClients()));
+        if (objection.isPresent()) {
+            throw new IoProblem(objection.get());
+        }
         return new Plan(Rotation.nextPass(authority), found);
     }
 

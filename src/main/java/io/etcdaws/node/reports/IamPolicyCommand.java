@@ -100,6 +100,11 @@ public final class IamPolicyCommand implements Query {
         return Report.of(policy, JsonParser.parseString(policy));
     }
 
+    @Override
+    public void check(Invocation invocation) throws Misuse {
+        statements(invocation);
+    }
+
     private static List<Statement> statements(Invocation given) throws Misuse {
         String task = given.argument().orElse("member");
         if (given.has(KMS_KEY) && !task.equals("snapshots")) {

@@ -3,6 +3,7 @@ package io.etcdaws.node.setup;
 import static io.etcdaws.node.rules.setup.Layout.DATA;
 
 import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Disks;
 import io.etcdaws.platform.CommandFailed;
@@ -66,8 +67,11 @@ record DataVolume(Host host) {
         try (Stream<Path> entries = Files.exists(host.path(DATA)) ? Files.list(host.path(DATA)) : Stream.empty()) {
             List<String> names =
                     entries.map(it -> String.valueOf(it.getFileName())).toList();
-            Host.refuse(Disks.whyHidesData(
-                    mount.device(), mount.format(), names, host.systemd().etcdProcess() != 0));
+            Optional<Problem> hides = Disks.whyHidesData(
+                    mount.device(), mount.format(), names, host.systemd().etcdProcess() != 0);
+            if (hides.isPresent()) {
+                throw Host.failure(hides.get());
+            }
         }
     }
 

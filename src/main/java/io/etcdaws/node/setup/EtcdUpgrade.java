@@ -1,5 +1,8 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
@@ -39,9 +42,12 @@ final class EtcdUpgrade {
     void begin(WayBack back) throws IOException {
         RunningEtcd old = RunningEtcd.on(host);
         oldProgram = old.origin();
-        back.unless(() -> Rollback.isPossible(old.process(), look(), false)
-                ? Optional.empty()
-                : Optional.of("etcd has started meanwhile, and may use them. " + WayBack.GO_ON));
+        back.unless(
+                () -> Rollback.isPossible(old.process(), look(), false)
+                        ? Optional.empty()
+                        : Optional.of(
+                                Fix.of(
+                                        "etcd has started meanwhile and may use them, so correct the cause and run the same command again")));
     }
 
     /** The restart may be left to a later run, which then needs this program to go back. */
@@ -66,7 +72,8 @@ final class EtcdUpgrade {
         back.giveUp();
         String limit = options.restartLimit().orElseThrow();
         if (!host.programs().succeeds("timeout", limit, "systemctl", "start", Units.ETCD)) {
-            throw Host.failure("etcd is not ready after " + limit + ": see journalctl -u etcd");
+            throw Host.failure(
+                    "etcd is not ready after " + limit, Fix.of("find the cause in its log", ToolCommand.LOG_OF_ETCD));
         }
     }
 
@@ -102,13 +109,15 @@ final class EtcdUpgrade {
     private CommandFailed notUpgraded(String reason) {
         host.say("putting the old version and settings of etcd back");
         return Host.failure(
-                "nothing was upgraded: " + (reason.isEmpty() ? "the command failed without a message" : reason)
-                        + ". See journalctl -u etcd, and fix it before you upgrade another node");
+                "nothing was upgraded: " + (reason.isEmpty() ? "the command failed without a message" : reason),
+                Fix.of(
+                        "before you upgrade another node, correct the cause that etcd's log shows",
+                        ToolCommand.LOG_OF_ETCD));
     }
 
-    private String advice(Optional<EtcdVersion> oldVersion) {
-        return "Do not upgrade another node until etcd-aws doctor reports no problems. "
-                + Rollback.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster"));
+    private Fix advice(Optional<EtcdVersion> oldVersion) {
+        return Fix.of("do not upgrade another node until this command reports no problems", OwnCommand.DOCTOR)
+                .then(Rollback.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster")));
     }
 
     private Rollback.Look look() throws IOException {

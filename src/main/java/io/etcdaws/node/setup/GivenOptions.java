@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads the options of {@code setup}, with those of the last run in place of {@code --again}. */
-final class GivenOptions {
+public final class GivenOptions {
     static final String AGAIN = "--again";
 
     private GivenOptions() {}
@@ -29,7 +29,7 @@ final class GivenOptions {
     }
 
     /** Without the last run. */
-    static SetupOptions of(List<String> words) {
+    public static SetupOptions of(List<String> words) {
         return new SetupOptions(words, Path.of("").toAbsolutePath().toString());
     }
 

@@ -1,6 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.SetupOptions;
@@ -59,6 +61,14 @@ public record Host(
 
     static CommandFailed failure(String why) {
         return new CommandFailed(ExitCode.FAILED, why);
+    }
+
+    static CommandFailed failure(String why, Fix fix) {
+        return failure(new Problem(why, fix));
+    }
+
+    static CommandFailed failure(Problem problem) {
+        return new CommandFailed(ExitCode.FAILED, problem);
     }
 
     static void refuse(Optional<String> why) throws CommandFailed {

@@ -1,5 +1,6 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.certificates.PkiFile;
@@ -201,7 +202,7 @@ final class Installer {
             completeClassArchive();
         } else if (!options.isProxy()) {
             if (!plan.restart().endsEtcd() && host.systemd().isEtcdActive()) {
-                Units.adviceAfter(changed, plan.tls()).ifPresent(host::say);
+                Units.adviceAfter(changed, plan.tls()).map(Fix::toString).ifPresent(host::say);
             }
             if (options.tlsClient().isPresent()) {
                 // Publishes the client certificate as soon as the cluster is up. This may also restart etcd.

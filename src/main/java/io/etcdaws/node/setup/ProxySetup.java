@@ -1,5 +1,7 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Forwarder;
 import io.etcdaws.node.rules.setup.Layout;
@@ -121,7 +123,7 @@ record ProxySetup(Host host, SetupOptions options) {
         while (!Files.exists(host.path(Layout.HAPROXY + "/" + HaproxyConfig.FILE))
                 || !host.systemd().isActive(unit)) {
             if (!retry.pause()) {
-                throw Host.failure(otherwise + ": see journalctl -u " + unit);
+                throw Host.failure(otherwise, Fix.of("find the cause in the log", ToolCommand.logOf(unit)));
             }
         }
     }

@@ -2,6 +2,8 @@ package io.etcdaws.node.setup;
 
 import static io.etcdaws.node.rules.setup.Layout.DATA;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Restart;
@@ -103,8 +105,9 @@ record RunningEtcd(Host host, long process) {
             // The snapshot and the rollback both require a running etcd.
             if (newEtcd.isPresent() && Files.isDirectory(host.path(DATA + "/member"))) {
                 throw Host.failure(
-                        "etcd does not run on this node. Start it before you upgrade it (systemctl start etcd),"
-                                + " or leave out --restart-etcd; nothing was changed");
+                        "etcd does not run on this node; nothing was changed",
+                        Fix.of("start it before you upgrade it", ToolCommand.START_ETCD)
+                                .then("if it must stay stopped, leave out --restart-etcd"));
             }
             return Restart.of(Optional.empty());
         }

@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 
 /**
@@ -99,14 +101,16 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
                 return installer.changed();
             } catch (IOException | CommandFailed | RuntimeException e) {
                 boolean interrupted = delay.stopInterrupts();
-                String outcome =
-                        (interrupted ? "interrupted" : aboutOneStep(reason(e))) + ". " + back.take(installer.changed());
+                Problem cause =
+                        interrupted ? Problem.of("interrupted") : reworded(problemOf(e), SetupRun::aboutOneStep);
+                Problem state = back.take(installer.changed());
+                Problem outcome = cause.and(state.text()).then(state.fix());
                 if (delay.isSignalled()) {
-                    host.say(outcome); // This process may end before a failure is printed.
+                    host.say(outcome.toString()); // This process may end before a failure is printed.
                     throw Host.failure("interrupted");
                 }
                 if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsFailure)) {
-                    host.say(outcome);
+                    host.say(outcome.toString());
                     throw e;
                 }
                 throw Host.failure(outcome);
@@ -125,16 +129,27 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         } catch (IOException | AwsFailure | CommandFailed e) {
             throw reported(Host.failure(told(e)));
         } catch (Misuse e) {
-            throw reported(new Misuse(told(e)));
+            Problem problem = told(e);
+            throw reported(new Misuse(problem.text(), problem.fix()));
         } catch (RuntimeException e) {
             throw reported(e);
         }
     }
 
-    private String told(Exception failure) {
+    private Problem told(Exception failure) {
         String except = lasting.isEmpty() ? "" : " but " + String.join(" and ", lasting);
-        return Passwords.hidden(reason(failure))
-                .replaceAll(UNCHANGED, "$1" + Matcher.quoteReplacement(except) + " was changed");
+        return reworded(
+                problemOf(failure),
+                text -> Passwords.hidden(text)
+                        .replaceAll(UNCHANGED, "$1" + Matcher.quoteReplacement(except) + " was changed"));
+    }
+
+    private static Problem reworded(Problem problem, UnaryOperator<String> change) {
+        return new Problem(change.apply(problem.text()), problem.fix());
+    }
+
+    private static Problem problemOf(Exception failure) {
+        return failure instanceof Problem.Source source ? source.problem() : Problem.of(reason(failure));
     }
 
     private static String reason(Exception failure) {

@@ -1,6 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingsFiles;
@@ -30,9 +32,11 @@ record StackReport(Host host, SetupOptions options) {
         Retry retry = Retry.within(UNTIL_READY, PAUSE);
         while (!isReady()) {
             if (!retry.pause()) {
-                throw Host.failure("not ready after " + UNTIL_READY.toSeconds()
-                        + " s: see journalctl -u etcd-aws -u etcd. Their last lines: " + lastLineOf("etcd-aws") + " / "
-                        + lastLineOf("etcd"));
+                throw Host.failure(
+                        "not ready after " + UNTIL_READY.toSeconds()
+                                + " s. The last lines of etcd-aws and etcd: " + lastLineOf("etcd-aws") + " / "
+                                + lastLineOf("etcd"),
+                        Fix.of("find the cause in their logs", ToolCommand.BOTH_LOGS));
             }
         }
         if (!options.isProxy()) {

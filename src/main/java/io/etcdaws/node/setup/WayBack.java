@@ -2,6 +2,8 @@ package io.etcdaws.node.setup;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.node.rules.setup.Rollback;
 import io.etcdaws.node.setup.RunRecord.Kind;
 import io.etcdaws.platform.files.FileErrors;
@@ -35,7 +37,7 @@ final class WayBack implements Closeable {
 
     /** Returns advice for the operator if the changes must stay. */
     interface Veto {
-        Optional<String> find() throws IOException;
+        Optional<Fix> find() throws IOException;
     }
 
     private final Host host;
@@ -209,18 +211,23 @@ final class WayBack implements Closeable {
     }
 
     /** Goes back as far as possible, and says in which state that leaves the node. */
-    String take(List<String> changedFiles) {
-        Optional<String> advice;
+    Problem take(List<String> changedFiles) {
+        List<String> all =
+                Stream.concat(lasting.stream(), changedFiles.stream()).toList();
+        Problem staying = Problem.of("The changes stay" + (all.isEmpty() ? "" : ": " + String.join(", ", all)));
+        if (givenUp) {
+            return staying.and(GO_ON);
+        }
         try {
-            advice = givenUp ? Optional.of(GO_ON) : veto.find();
+            Optional<Fix> advice = veto.find();
+            return advice.isPresent() ? staying.then(advice.get()) : Problem.of(undo());
         } catch (IOException e) {
-            advice = Optional.of("It is unknown whether etcd uses them (" + e.getMessage() + "). " + GO_ON);
+            return staying.and("It is unknown whether etcd uses them (" + e.getMessage() + ")")
+                    .and(GO_ON);
         }
-        if (advice.isPresent()) {
-            List<String> all =
-                    Stream.concat(lasting.stream(), changedFiles.stream()).toList();
-            return "The changes stay" + (all.isEmpty() ? "" : ": " + String.join(", ", all)) + ". " + advice.get();
-        }
+    }
+
+    private String undo() {
         host.say("undoing the changes of this run");
         List<Path> occupied = new ArrayList<>();
         Set<String> failures = new LinkedHashSet<>();

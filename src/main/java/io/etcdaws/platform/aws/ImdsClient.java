@@ -261,8 +261,7 @@ public final class ImdsClient implements InstanceMetadata {
             return "it rejected the token (IMDSv2). Check for a metadata proxy";
         }
         if (status == 403) {
-            return "it is disabled for this instance, or blocked on it (aws ec2 modify-instance-metadata-options"
-                    + " --http-endpoint enabled)";
+            return "it is disabled for this instance, or blocked on it. Set the metadata option --http-endpoint enabled";
         }
         return "check AWS_EC2_METADATA_SERVICE_ENDPOINT";
     }
@@ -275,8 +274,7 @@ public final class ImdsClient implements InstanceMetadata {
 
     private AwsFailure unreachable(String path, Throwable reason) {
         String message = "cannot read the instance metadata at " + base + path + ": " + reason.getMessage()
-                + ". In a container, use the host's network or allow a second hop (aws ec2"
-                + " modify-instance-metadata-options --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT";
+                + ". In a container, use the host's network or allow a second hop (the metadata option --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT";
         return new AwsFailure(OTHER, message, true, reason);
     }
 }

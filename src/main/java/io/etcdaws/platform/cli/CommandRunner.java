@@ -91,11 +91,14 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
     }
 
     private static Problem problemOf(EtcdException failure) {
-        return failure.kind() == EtcdException.Kind.CONNECTION_REFUSED
-                ? new Problem(
+        return switch (failure.kind()) {
+            case CONNECTION_REFUSED ->
+                new Problem(
                         failure.detail() + ". No etcd listens there",
-                        Fix.of("see why, and what to do", OwnCommand.STATUS))
-                : Problem.of(failure.detail());
+                        Fix.of("see why, and what to do", OwnCommand.STATUS));
+            case NO_SPACE -> new Problem(failure.detail(), Fix.of("see which step helps", OwnCommand.USAGE));
+            default -> Problem.of(failure.detail());
+        };
     }
 
     private static Report failed(ExitCode code, Exception failure) {

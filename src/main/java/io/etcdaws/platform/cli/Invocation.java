@@ -40,7 +40,7 @@ public record Invocation(Command command, List<Given> given, List<String> argume
     }
 
     /** About options that the command does not use, and durations that may not mean what was wanted. */
-    List<String> warnings() {
+    public List<String> warnings() {
         Usage usage = command.usage();
         Stream<String> ignored = usage.ignored().stream()
                 .filter(this::has)

@@ -4,6 +4,8 @@ import io.etcdaws.logging.Logging;
 import io.etcdaws.membership.peersfile.PeriodicLock;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.Invocation;
@@ -48,6 +50,13 @@ final class RunCommand implements Command {
     }
 
     @Override
+    public void check(Invocation invocation) throws Misuse {
+        if (invocation.has(Options.TIMEOUT) && !invocation.has(Options.ONCE) && !invocation.has(Options.DRY_RUN)) {
+            throw new Misuse("--timeout requires --once or plan");
+        }
+    }
+
+    @Override
     public Report run(Session session) throws Exception {
         Invocation invocation = session.invocation();
         if (invocation.has(Options.DRY_RUN)) {
@@ -84,14 +93,14 @@ final class RunCommand implements Command {
     }
 
     private static Report runPeriodically(Session session) throws Exception {
-        if (session.invocation().has(Options.TIMEOUT)) {
-            throw new Misuse("--timeout requires --once or plan");
-        }
+
         if (session.terminal().isInteractive()) {
             session.terminal()
                     .errors()
-                    .println(
-                            "etcd-aws: starting periodic mode, which runs until Ctrl-C. To see the cluster, run etcd-aws status; for all commands, etcd-aws help");
+                    .println(Fix.of(
+                                    "etcd-aws: starting periodic mode, which runs until Ctrl-C. To see the cluster, run",
+                                    OwnCommand.STATUS)
+                            .then("for all commands, run", OwnCommand.HELP));
         }
         Overrides overrides = overrides(Mode.PERIODIC, session.invocation());
         Settings settings = load(overrides, session);

@@ -88,7 +88,7 @@ final class SystemdNotifier implements RoundListener {
         List<String> command = new ArrayList<>(List.of("systemd-notify"));
         command.addAll(news);
         try {
-            int code = ChildProcess.run(new ProcessBuilder(command), LONGEST, "Check systemctl status")
+            int code = ChildProcess.run(new ProcessBuilder(command), LONGEST, "Check that systemd answers")
                     .exitCode();
             return code == 0 ? Optional.empty() : Optional.of("systemd-notify failed with exit code " + code);
         } catch (ChildProcess.TimedOut | CancellationException e) {

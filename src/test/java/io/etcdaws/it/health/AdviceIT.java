@@ -35,7 +35,7 @@ class AdviceIT extends RecordingTest {
         group.node(2).machine().etcd().signal("STOP");
         LabGroup.awaitHealthy(List.of(node, group.node(1)));
 
-        assertLacks(awaitStatus(node, "restart it: systemctl restart etcd"), "open port");
+        assertLacks(awaitStatus(node, "restart it:\n    systemctl restart etcd"), "open port");
         restartEtcd(group.node(2));
         awaitStatus(node, "3 of 3 voters");
 
@@ -44,7 +44,7 @@ class AdviceIT extends RecordingTest {
         group.node(1).terminate();
         group.node(2).terminate();
         group.cloud().setDesired(1);
-        String advice = "(" + node.id() + "): " + RESTORE;
+        String advice = "(" + node.id() + "):\n    " + RESTORE;
         for (String status : List.of(awaitStatus(node, advice), awaitStatus(laptop, advice, "--group", group.name()))) {
             assertTrue(status.startsWith("No quorum: etcd needs 2 of its 3 voters\n\nNAME"), status);
             assertLacks(status, "Ask another node", "start etcd", "open port");
@@ -64,7 +64,7 @@ class AdviceIT extends RecordingTest {
         LabNode newcomer = group.launch().knowingItsData().with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
         member.machine().etcd().signal("STOP");
 
-        String status = awaitStatus(newcomer, "restart it: systemctl restart etcd");
+        String status = awaitStatus(newcomer, "restart it:\n    systemctl restart etcd");
         assertTrue(status.startsWith("Unknown: an etcd hangs, so a cluster may exist\n"), status);
         assertLacks(status, "wait while the nodes form", "snapshot restore");
         restartEtcd(member);
@@ -80,8 +80,11 @@ class AdviceIT extends RecordingTest {
         node.killEtcd();
         Spoiling.tearLog(node);
 
-        assertEnds(9, "No etcd listens there. Run etcd-aws status", node.run("snapshot", "save"));
-        assertLacks(awaitStatus(node, "run on this node: " + RESTORE), "start etcd", "other nodes");
+        assertEnds(
+                9,
+                "No etcd listens there (exit code 9). To fix: see why, and what to do:\n      etcd-aws status\n",
+                node.run("snapshot", "save"));
+        assertLacks(awaitStatus(node, "run on this node:\n    " + RESTORE), "start etcd", "other nodes");
         restoreOn(node);
         assertSays(etcdctl(node, "get key4"), "kept");
     }
@@ -114,7 +117,7 @@ class AdviceIT extends RecordingTest {
 
         String status = awaitStatus(node, "the bucket has old versions");
         assertLacks(status, "no snapshot yet");
-        String toRead = status.replaceFirst("(?s).*run: etcd-aws (snapshot list --as-of \\S+).*", "$1");
+        String toRead = status.replaceFirst("(?s).*run:\\s+etcd-aws (snapshot list --as-of \\S+).*", "$1");
         assertSays(node.run(toRead.split(" ", -1)).succeeded(), before);
         node.run("snapshot", "save").succeeded();
         awaitStatus(node, "Backup: restorable up to");

@@ -54,7 +54,12 @@ class StatusIT extends WholeProgramTest {
         node.machine().periodic().kill();
         assertShows(10, node.run("doctor"), NEEDS_ATTENTION, "FAIL  periodic mode: periodic mode has ended");
         String lock = node.peersFile() + ".periodic";
-        assertShows(10, node.run("status"), NEEDS_ATTENTION, "To fix: systemctl start etcd-aws", "rm " + lock);
+        assertShows(
+                10,
+                node.run("status"),
+                NEEDS_ATTENTION,
+                "To fix: start it:\n    systemctl start etcd-aws\n",
+                "rm " + lock);
         Processes.run("rm " + lock);
         assertShows(0, node.run("status"), HEALTHY);
 

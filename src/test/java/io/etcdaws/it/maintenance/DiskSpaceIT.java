@@ -51,7 +51,7 @@ class DiskSpaceIT extends WholeProgramTest {
                         "Serving, but needs attention: 3 of 3 voters, one can fail"),
                 doctor.stdout()
                         .lines()
-                        .filter(line -> !line.startsWith("ok "))
+                        .filter(line -> !line.startsWith("ok ") && !line.startsWith(" "))
                         .map(line -> line.replaceFirst("\\. To fix: .*", "").replaceFirst("group: \\S+", "group: NAME"))
                         .toList());
         live.verify();

@@ -60,7 +60,7 @@ class HandWorkIT extends WholeProgramTest {
         restoreByHand(node);
         leader.etcdctl("put", "key", "new").succeeded();
         node.machine().boot();
-        awaitSaid(node, "copy member/snap/db to a FILE");
+        awaitSaid(node, "copy member/snap/db to /var/tmp/second-cluster.db");
 
         Path copy = Files.copy(Spoiling.database(node), directory.resolve("copy.db"));
         node.run("snapshot", "restore", copy.toString(), "--replace", "--yes").succeeded();
@@ -76,7 +76,7 @@ class HandWorkIT extends WholeProgramTest {
 
         assertEnds(7, "move etcd's member directory away", node.run("--once"));
         group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
-        assertEnds(7, "etcd-aws snapshot restore FILE --replace", node.run("--once"));
+        assertEnds(7, "etcd-aws snapshot restore /var/tmp/second-cluster.db --replace", node.run("--once"));
 
         group.aws().failApis(action -> action.equals("DescribeInstances") ? Outage.SERVER_ERROR : Outage.NONE);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
@@ -182,7 +182,7 @@ class HandWorkIT extends WholeProgramTest {
 
         Processes.Result resumed = node.run("resume");
         assertHas("ended the pause", resumed.succeeded());
-        assertFalse(resumed.toString().contains("run: etcd-aws resume"), resumed::toString);
+        assertFalse(resumed.toString().contains("end the pause:"), resumed::toString);
         awaitSaid(node, "has ended the pause");
         live.awaitLeft(lost);
         live.verify();

@@ -53,10 +53,9 @@ public final class CertificateCommands {
 
     /** These commands have one exit code for all failures. */
     static CommandFailed failed(IOException failure) {
-        return new CommandFailed(
-                ExitCode.FAILED,
-                failure instanceof AccessDeniedException
-                        ? "permission denied: " + failure.getMessage() + ". Run this as root"
-                        : String.valueOf(failure.getMessage()));
+        return failure instanceof AccessDeniedException
+                ? new CommandFailed(
+                        ExitCode.FAILED, "permission denied: " + failure.getMessage() + ". Run this as root")
+                : new CommandFailed(ExitCode.FAILED, failure);
     }
 }

@@ -1,5 +1,8 @@
 package io.etcdaws.node.rules.certificates;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,16 +43,18 @@ public enum Rotation {
     }
 
     /** Why the next pass must wait. Empty if all members use the authority with these signers. */
-    public static Optional<String> objection(List<Progress> members, Set<String> signers) {
+    public static Optional<Problem> objection(List<Progress> members, Set<String> signers) {
         if (members.isEmpty()) {
-            return Optional.of("etcd lists no member with a client URL; nothing was changed");
+            return Optional.of(Problem.of("etcd lists no member with a client URL; nothing was changed"));
         }
         return members.stream()
                 .filter(member -> member.trust().needsRestart(signers) || !member.hasCurrentCertificate())
                 .findFirst()
-                .map(
-                        member -> member.endpoint()
-                                + " is not ready; nothing was changed. Wait up to 90 minutes, or run on that node: systemctl start etcd-aws-certificates");
+                .map(member -> new Problem(
+                        member.endpoint() + " is not ready; nothing was changed",
+                        Fix.of(
+                                "it gets ready within 90 minutes. To go on sooner, run on that node",
+                                ToolCommand.REFRESH_CERTIFICATES)));
     }
 
     /** The authority after this pass. Only the first pass uses the fresh one. */

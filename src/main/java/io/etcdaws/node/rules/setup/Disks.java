@@ -1,6 +1,10 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,15 +72,20 @@ public final class Disks {
      *
      * @param entries the names in that directory
      */
-    public static Optional<String> whyHidesData(String device, boolean blank, List<String> entries, boolean etcdRuns) {
+    public static Optional<Problem> whyHidesData(String device, boolean blank, List<String> entries, boolean etcdRuns) {
         if (!etcdRuns && entries.stream().allMatch(name -> name.matches("\\..*|lost\\+found|" + InstanceNote.FILE))) {
             return Optional.empty();
         }
-        String steps = blank
-                ? "To move it, on one node at a time: systemctl stop etcd-aws etcd; mv DATA DATA.old; this command with"
-                        + " --no-start --signal '' and without --restart-etcd; cp -a DATA.old/. DATA; etcd-aws setup --again"
-                : "That disk may hold data, too: see \"The data volume\" in docs/install-node.md";
-        return Optional.of("nothing was changed, because " + device + " would hide the data in " + Layout.DATA + ". "
-                + steps.replace("DATA", Layout.DATA));
+        String aside = Layout.DATA + ".old";
+        Fix fix = blank
+                ? Fix.of("move the data, on one node at a time. Stop the services", ToolCommand.STOP_BOTH)
+                        .then("rename the directory", ToolCommand.move(Layout.DATA, aside))
+                        .then(
+                                "run this command with --no-start --signal '' and without --restart-etcd. Then copy the data back",
+                                ToolCommand.copyContent(aside, Layout.DATA))
+                        .then("start the services", OwnCommand.SETUP_AGAIN)
+                : Fix.of("that disk may hold data, too: see \"The data volume\" in docs/install-node.md");
+        return Optional.of(
+                new Problem("nothing was changed, because " + device + " would hide the data in " + Layout.DATA, fix));
     }
 }

@@ -1,5 +1,8 @@
 package io.etcdaws.node.rules.setup;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Optional;
@@ -55,21 +58,28 @@ public final class Rollback {
     }
 
     /** How to go back from an etcd that stays. {@code --restart-etcd} is of no use, because it waits for a healthy cluster. */
-    public static String advice(Restart restart, Optional<EtcdVersion> old, Optional<EtcdVersion> cluster) {
-        String thenRestart = ", and then systemctl restart etcd, unless the quorum depends on this member";
+    public static Fix advice(Restart restart, Optional<EtcdVersion> old, Optional<EtcdVersion> cluster) {
+        Fix thenRestart =
+                Fix.of("then restart etcd, unless the quorum depends on this member", ToolCommand.RESTART_ETCD);
+
         String restore = "restore the snapshot from before the upgrade: see \"Roll back\" in docs/upgrades.md";
         if (restart != Restart.FOR_VERSION) {
-            return "To go back, run etcd-aws setup --again with the old values" + thenRestart;
+            return Fix.of("To go back, add the old values to this command", OwnCommand.SETUP_AGAIN)
+                    .then(thenRestart);
         }
         if (old.isPresent()
                 && cluster.isPresent()
                 && Restart.whyTooOld(old.get(), cluster.get()).isPresent()) {
-            return "The cluster now has the version " + cluster.get() + ", so etcd " + old.get()
-                    + " no longer starts with this data. To go back, " + restore;
+            return Fix.of("The cluster now has the version " + cluster.get() + ", so etcd " + old.get()
+                    + " no longer starts with this data. To go back, " + restore);
         }
-        return "To go back while a member still runs "
-                + old.map(it -> "etcd " + it).orElse("the old minor version")
-                + ", run etcd-aws setup --again --etcd OLD" + thenRestart + ". If none does, " + restore;
+        String version = old.map(it -> "etcd " + it).orElse("the old minor version");
+        return Fix.of(
+                        "To go back while a member still runs " + version
+                                + ", replace OLD with that release, such as 3.5.23",
+                        OwnCommand.SETUP_WITH_OLD_ETCD)
+                .then(thenRestart)
+                .then("if no member runs that version, " + restore);
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.etcdaws.platform.etcd.client;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.protobuf.Field;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -29,10 +32,11 @@ final class SnapshotStream extends BulkInputStream {
             }
             return message.readBytes(into, from, length);
         } catch (IOException e) {
-            throw new IOException(
-                    "etcd stopped sending the snapshot (" + reason(e)
-                            + "). Check that it runs (systemctl status etcd), and try again",
-                    e);
+            IOException failure = new IoProblem(
+                    "etcd stopped sending the snapshot (" + reason(e) + ")",
+                    Fix.of("check that it runs", ToolCommand.STATE_OF_ETCD).then("then try again"));
+            failure.initCause(e);
+            throw failure;
         }
     }
 

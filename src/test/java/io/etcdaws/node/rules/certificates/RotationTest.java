@@ -66,6 +66,7 @@ class RotationTest {
                 new Rotation.Progress("b:2379", new EtcdTrust(BOTH, true), false))) {
             assertTrue(Rotation.objection(List.of(ready, behind), BOTH)
                     .orElseThrow()
+                    .text()
                     .startsWith("b:2379 is not ready"));
         }
         assertTrue(Rotation.objection(List.of(), BOTH).isPresent());

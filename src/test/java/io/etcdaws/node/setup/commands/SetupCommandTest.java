@@ -277,7 +277,9 @@ class SetupCommandTest {
 
         for (String more : List.of("", "--dry-run")) {
             setup.refuses(
-                    "--again --data-device /dev/b " + more, 1, "would hide the data in /var/lib/etcd. To move it");
+                    "--again --data-device /dev/b " + more,
+                    1,
+                    "would hide the data in /var/lib/etcd. To fix: move the data");
         }
         Files.move(host.machine.path("/var/lib/etcd"), host.machine.path("/var/lib/etcd.old"));
         setup.succeeds("--again --data-device /dev/b --no-start --signal ''");

@@ -102,7 +102,7 @@ class SetupUpgradeTest {
     @Test
     void withoutTheOptionEtcdKeepsRunningAndTheOperatorIsTold() {
         assertTrue(setup.succeeds(upgrade.replace("--restart-etcd 5m", ""))
-                .contains("To use it, run: etcd-aws restart-etcd"));
+                .contains("To use it, run:\n  etcd-aws restart-etcd"));
         assertEquals(List.of(), host.calls("/opt"));
     }
 
@@ -165,10 +165,7 @@ class SetupUpgradeTest {
     @Test
     void theOldVersionIsAdvisedOnlyWhileItCanStart() throws IOException {
         restartEnds(7, 8);
-        setup.fails(
-                upgrade,
-                1,
-                "while a member still runs etcd 3.5, run etcd-aws setup --again --etcd OLD, and then systemctl");
+        setup.fails(upgrade, 1, "while a member still runs etcd 3.5, replace OLD with that release");
 
         runs(7);
         host.on(RESTART, command -> {
@@ -240,7 +237,7 @@ class SetupUpgradeTest {
     void aRepeatFinishesAKilledRun() throws IOException {
         String options = upgrade.replace("--restart-etcd 5m", "");
         killed(options);
-        assertTrue(setup.succeeds(options).contains("To use it, run: etcd-aws restart-etcd"));
+        assertTrue(setup.succeeds(options).contains("To use it, run:\n  etcd-aws restart-etcd"));
         assertTrue(host.calls.contains("systemctl --no-block restart etcd-aws.service"));
         assertNothingIsLeft();
         assertTrue(setup.succeeds(options).contains("nothing to change"));

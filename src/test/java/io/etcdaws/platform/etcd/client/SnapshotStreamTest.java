@@ -61,7 +61,7 @@ class SnapshotStreamTest {
 
         assertEquals(
                 "etcd stopped sending the snapshot (" + why
-                        + "). Check that it runs (systemctl status etcd), and try again",
+                        + "). To fix: check that it runs:\n  systemctl status etcd\nThen try again",
                 failure.getMessage());
     }
 }

@@ -1,0 +1,109 @@
+package io.etcdaws.startup.wiring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.node.rules.setup.Mistakes;
+import io.etcdaws.node.setup.GivenOptions;
+import io.etcdaws.platform.cli.CommandGroup;
+import io.etcdaws.platform.cli.CommandLineParser;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Gives every command that a message can advise to the real parser, and to the checks of its options. */
+class AdvisedCommandsTest {
+    private static final List<ShellCommand> ALL = AdvisedCommands.all();
+
+    @Test
+    void theProgramAcceptsEachOfItsCommandsAlsoWithAConfigurationFile() {
+        List<ShellCommand> own = ALL.stream()
+                .filter(it -> it.words().get(0).equals(OwnCommand.PROGRAM))
+                .flatMap(it -> Stream.of(it, OwnCommand.withConfiguration(it, "/etc/my file.conf")))
+                .distinct()
+                .toList();
+        List<String> refused = new ArrayList<>();
+        for (ShellCommand command : own) {
+            try {
+                check(command.words().subList(1, command.words().size()));
+            } catch (Misuse e) {
+                refused.add(command.line() + " => " + e.getMessage());
+            }
+        }
+
+        assertEquals(List.of(), refused);
+        assertTrue(own.contains(OwnCommand.RESTORE_LATEST) && own.size() > 50, own::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "doctr",
+                "snapshot",
+                "doctor --replace",
+                "status --once",
+                "snapshot list --as-of never",
+                "iam-policy snapshots",
+                "setup --again --etcd latest"
+            })
+    void aWrongCommandWouldBeFound(String line) {
+        assertThrows(Misuse.class, () -> check(List.of(line.split(" "))));
+    }
+
+    @Test
+    void aShellReadsTheSameWordsFromEachLine() throws IOException {
+        List<ShellCommand> simple =
+                ALL.stream().filter(it -> !it.words().get(0).equals("sh")).toList();
+        Process shell = new ProcessBuilder("sh").start();
+        Thread writer = new Thread(() -> {
+            try (var script = shell.outputWriter(StandardCharsets.UTF_8)) {
+                for (ShellCommand command : simple) {
+                    script.write("printf '[%s]' " + command.line() + "; echo\n");
+                }
+            } catch (IOException e) {
+                shell.destroy();
+            }
+        });
+        writer.start();
+
+        assertEquals(
+                simple.stream()
+                        .map(it -> it.words().stream().collect(Collectors.joining("][", "[", "]")))
+                        .toList(),
+                shell.inputReader(StandardCharsets.UTF_8).lines().toList());
+    }
+
+    private static void check(List<String> printed) throws Misuse {
+        // The text before the command tells the operator to replace this word.
+        List<String> words =
+                printed.stream().map(it -> it.equals("OLD") ? "3.5.23" : it).toList();
+        Invocation invocation = new CommandLineParser(Commands.ALL, words.toArray(String[]::new)).parse();
+        if (invocation.has(Options.HELP)) {
+            return;
+        }
+        invocation.command().check(invocation);
+        Optional<String> mistake = invocation.warnings().stream().findFirst();
+        if (invocation.command() instanceof CommandGroup) {
+            mistake = Optional.of("it names no command");
+        } else if (words.get(0).equals("setup")) {
+            // With --again, setup adds the stored options before it checks them.
+            mistake = Mistakes.first(GivenOptions.of(words.subList(2, words.size())));
+        }
+        if (mistake.isPresent()) {
+            throw new Misuse(mistake.get());
+        }
+    }
+}
