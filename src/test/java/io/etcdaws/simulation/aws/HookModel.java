@@ -10,7 +10,14 @@ import java.util.Optional;
 
 /** Models the lifecycle hooks of the group. Only the hook that holds an instance can be completed or extended. */
 public final class HookModel {
-    public static final long TIMEOUT = 60_000;
+    /** In milliseconds, as in the template. */
+    public static final long TERMINATE_TIMEOUT = 300_000;
+
+    /** Shorter than in the template. The model then puts the instance in service, so no promise depends on it. */
+    private static final long LAUNCH_TIMEOUT = 60_000;
+
+    /** Few faults outlast the template's timeout. So the checker expects a heartbeat within this time. */
+    public static final long HEARTBEAT_DUE = 60_000;
 
     /** Heartbeats hold an instance for no longer than 100 timeouts. */
     private static final int MOST_TIMEOUTS = 100;
@@ -36,10 +43,23 @@ public final class HookModel {
 
     private void start(SimulatedInstance machine, Transition hook, String state, long since, Runnable next) {
         Action before = actions.put(
-                machine, new Action(hook, state, since, next, world.time.after(TIMEOUT, () -> expire(machine, hook))));
+                machine,
+                new Action(hook, state, since, next, world.time.after(timeoutOf(hook), () -> expire(machine, hook))));
         if (before != null) {
             before.timeout().cancel();
         }
+        Action started = actions.get(machine);
+        world.time.after(HEARTBEAT_DUE, () -> {
+            if (action(machine, Transition.TERMINATING)
+                    .filter(it -> it.equals(started))
+                    .isPresent()) {
+                world.each(invariant -> invariant.missesHeartbeat(machine));
+            }
+        });
+    }
+
+    private static long timeoutOf(Transition hook) {
+        return hook == Transition.TERMINATING ? TERMINATE_TIMEOUT : LAUNCH_TIMEOUT;
     }
 
     private void expire(SimulatedInstance machine, Transition hook) {
@@ -72,7 +92,7 @@ public final class HookModel {
 
     public boolean extend(SimulatedInstance machine, Transition hook) {
         Optional<Action> held = action(machine, hook);
-        held.filter(action -> world.time.now() - action.since() < TIMEOUT * MOST_TIMEOUTS)
+        held.filter(action -> world.time.now() - action.since() < timeoutOf(hook) * MOST_TIMEOUTS)
                 .ifPresent(action -> start(machine, hook, action.state(), action.since(), action.next()));
         return held.isPresent();
     }

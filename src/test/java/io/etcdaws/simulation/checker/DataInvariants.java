@@ -178,6 +178,12 @@ public record DataInvariants(Simulation world) {
 
     /** The program never gives up data that the quorum needs. */
     final class NeededDataStays extends Invariant {
+        /** In milliseconds: a program that runs this long, with correct answers from AWS, can extend a hook. */
+        private static final long ENOUGH_TO_EXTEND = 30_000;
+
+        /** When the last such period began on each machine. */
+        private final Map<SimulatedInstance, Long> couldExtendFrom = new HashMap<>();
+
         private final Set<ClusterId> served = new HashSet<>();
 
         /** Also if every disk that knew it is lost. */
@@ -217,19 +223,43 @@ public record DataInvariants(Simulation world) {
         }
 
         @Override
+        public void tick() {
+            long since = world.time.now() - ENOUGH_TO_EXTEND;
+            if (world.calls.awsIsAccurate() && !world.calls.awsFailedSince(since)) {
+                world.aws.machines().stream()
+                        .filter(machine -> machine.periodic().stream()
+                                .anyMatch(program -> program.startedAt < since && !program.pausedSince(since)))
+                        .forEach(machine -> couldExtendFrom.put(machine, since));
+            }
+        }
+
+        @Override
+        public void missesHeartbeat(SimulatedInstance machine) {
+            if (couldExtendWithin(HookModel.HEARTBEAT_DUE, machine)) {
+                checkHook(machine, "gets no heartbeat", () -> false);
+            }
+        }
+
+        @Override
         public void expires(SimulatedInstance machine) {
-            long since = world.time.now() - HookModel.TIMEOUT / 2;
-            boolean couldExtend = world.calls.awsIsAccurate()
-                    && !world.calls.awsFailedSince(since)
-                    && machine.periodic().stream()
-                            .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
+            checkHook(
+                    machine,
+                    "expires",
+                    () -> world.excuses(
+                            Excuse.HOOK_NOT_EXTENDED, !couldExtendWithin(HookModel.TERMINATE_TIMEOUT, machine)));
+        }
+
+        private boolean couldExtendWithin(long millis, SimulatedInstance machine) {
+            return couldExtendFrom.getOrDefault(machine, Long.MIN_VALUE) >= world.time.now() - millis;
+        }
+
+        private void checkHook(SimulatedInstance machine, String what, BooleanSupplier excused) {
             boolean givenUp = world.plan.has(Step.Kind.SHUT_DOWN) && !world.plan.has(Option.SNAPSHOTS);
             if (world.aws.desired > 0 || !givenUp) {
                 check(
                         machine,
-                        "the terminate hook of " + machine + " expires",
-                        () -> world.excuses(Excuse.HOOK_NOT_EXTENDED, !couldExtend)
-                                || world.excuses(Excuse.SHUTDOWN_CALLED_OFF, givenUp));
+                        "the terminate hook of " + machine + " " + what,
+                        () -> excused.getAsBoolean() || world.excuses(Excuse.SHUTDOWN_CALLED_OFF, givenUp));
             }
         }
 

@@ -73,7 +73,7 @@ public enum Excuse {
     REBUILT_TWICE,
     /** A cluster formed in an untagged group, beside data that could not start. See "Forming and growing". */
     UNTAGGED_DAMAGE,
-    /** The terminate hook expired while the program was down, or got no correct answer. See "Shutdowns". */
+    /** The program was down, or got no correct answer, for nearly the whole timeout of the terminate hook. See "Shutdowns". */
     HOOK_NOT_EXTENDED,
     /** The capacity was raised again during a shutdown. See "Shutdowns". */
     SHUTDOWN_CALLED_OFF,

@@ -1,13 +1,16 @@
 package io.etcdaws.simulation.checker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.Coverage;
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
+import io.etcdaws.simulation.aws.HookModel;
 import io.etcdaws.simulation.etcd.EtcdModel;
+import io.etcdaws.simulation.kept.KeptSchedule;
 import io.etcdaws.simulation.time.VirtualActors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(QuietLog.class)
 final class ExcuseTest {
@@ -43,6 +49,27 @@ final class ExcuseTest {
     @Test
     void anExcuseIsCountedOnceForASchedule() {
         assertEquals(List.of(Excuse.MAJORITY_LOST), excusesOf(1, Set.of()));
+    }
+
+    @Test
+    void theModelsTerminateHookLastsAsLongAsTheTemplates() throws IOException {
+        String template = Files.readString(Path.of("cloudformation/etcd-peers.yaml"));
+        Matcher timeout = Pattern.compile("EC2_INSTANCE_TERMINATING\\s+HeartbeatTimeout: (\\d+)")
+                .matcher(template);
+
+        assertTrue(timeout.find());
+        assertEquals(1_000 * Long.parseLong(timeout.group(1)), HookModel.TERMINATE_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"240, false", "320, true"})
+    void aHookMayOnlyExpireIfTheProgramIsDownForItsWholeTimeout(int secondsDown, boolean excused) {
+        List<String> lines = KeptSchedule.of(1, 1, EtcdModel.Version.V3_5, 360_000, Plan.Option.HOOKS)
+                .at(30_000, Step.Kind.CRASH, 0, secondsDown)
+                .at(30_001, Step.Kind.RETIRE, 0, 1)
+                .assertAlwaysReaches(1, "RETIRE", "i-00000001 +ends: SHUTTING_DOWN");
+
+        assertEquals(excused, lines.stream().anyMatch(it -> it.endsWith("EXCUSED HOOK_NOT_EXTENDED")));
     }
 
     /** One instance is terminated without a notice. */

@@ -46,6 +46,9 @@ public abstract class Invariant {
     /** A copy of the program lets the group terminate its instance. */
     public void released(Program program) {}
 
+    /** Nobody has extended the terminate hook of a machine for {@code HookModel.HEARTBEAT_DUE}. */
+    public void missesHeartbeat(SimulatedInstance machine) {}
+
     /** The terminate hook of a machine expires, because nobody has extended it. */
     public void expires(SimulatedInstance machine) {}
 
