@@ -73,11 +73,13 @@ public final class BadData {
         world.disturbed();
         if (!damage) {
             data.wrongValues = ++changedValues;
+            world.recent.valuesChanged(data.self);
             return;
         }
 
         data.damaged = true;
         if (machine.etcd != null) {
+            world.recent.interrupted(machine.etcd);
             world.etcd.kill(machine.etcd);
             world.startEtcdLater(machine);
         }

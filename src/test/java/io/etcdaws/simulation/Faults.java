@@ -224,7 +224,7 @@ final class Faults {
 
     private void killEtcd(SimulatedInstance machine) {
         if (machine.etcd != null) {
-            world.disturbed();
+            world.disturbed(machine.etcd);
             world.etcd.kill(machine.etcd);
             world.startEtcdLater(machine);
         }
@@ -235,7 +235,7 @@ final class Faults {
         if (process == null) {
             return;
         }
-        world.disturbed();
+        world.disturbed(process);
         process.frozen = true;
         world.time.after(millis, () -> {
             if (machine.etcd == process) {
@@ -384,7 +384,7 @@ final class Faults {
                 if (host.namedLikeAnInstance) {
                     freeze(host, HANGS);
                 } else {
-                    world.disturbed();
+                    world.disturbed(host.etcd);
                     world.etcd.kill(host.etcd);
                 }
             }

@@ -111,6 +111,8 @@ public final class Mutant {
             case QUORUM_AFTER_REMOVAL ->
                 then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
                         .then(Kind.INTERRUPT, 2, 3_000, 8_000)
+                        .amidOtherFaults()
+                        .caughtBy("QuorumIsKept")
                         .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
             case FOREIGN_MEMBER_STAYS ->
                 then(Kind.OPERATOR_HOST, 0, 0, 2_000, 5, 8).lastingLong();
@@ -203,6 +205,7 @@ public final class Mutant {
             case DEFRAGMENTATION_NEEDS_ALL_VOTERS ->
                 then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
                         .then(Kind.FRAGMENT, 0, 10_000, 15_000)
+                        .amidOtherFaults()
                         .caughtBy("DefragmentationKeepsQuorum");
             case REPLAY_ENDS_AT_THE_MOMENT, RESTORE_TAKES_THE_CHANGES ->
                 with(Option.RECORDING).caughtBy("MomentsAreExact");
@@ -270,6 +273,14 @@ public final class Mutant {
     private Mutant etcdKeepsCrashing() {
         for (long at = 0; at < 20_000; at += 100) {
             then(Kind.KILL_ETCD, 0, at, at + 1);
+        }
+        return this;
+    }
+
+    /** There is always a recent fault, but it costs no voter, and so it must excuse no loss of the quorum. */
+    private Mutant amidOtherFaults() {
+        for (long at = 0; at < 45_000; at += 3_000) {
+            then(Kind.DIVERGE, 0, at, at + 1);
         }
         return this;
     }

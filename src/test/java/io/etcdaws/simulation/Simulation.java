@@ -32,6 +32,7 @@ import io.etcdaws.simulation.checker.LossCostsSeconds;
 import io.etcdaws.simulation.checker.MomentsAreExact;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
+import io.etcdaws.simulation.checker.RecentChanges;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.checker.WrongSnapshotsAreMarked;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -100,6 +101,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public final Convergence convergence = new Convergence(this);
     public final Recovery recovery = new Recovery(this);
     public final CommonExcuses excusedBy = new CommonExcuses(this);
+    public final RecentChanges recent = new RecentChanges(this);
     public final BadData badData = new BadData(this);
     public final DiskFaults diskFaults = new DiskFaults(this);
     public final Steadiness steadiness = new Steadiness(this);
@@ -312,6 +314,12 @@ public final class Simulation implements EtcdModel.Watcher {
         etcd.wake();
     }
 
+    /** Records an event that ends, freezes or thaws an etcd. */
+    void disturbed(SimulatedEtcd process) {
+        recent.interrupted(process);
+        disturbed();
+    }
+
     public boolean disturbedSince(long moment) {
         return disturbedAt >= moment;
     }
@@ -329,7 +337,7 @@ public final class Simulation implements EtcdModel.Watcher {
 
     public void thaw(SimulatedEtcd process) {
         process.frozen = false;
-        disturbed();
+        disturbed(process);
         List<Runnable> arrivals = List.copyOf(thawed);
         thawed.clear();
         arrivals.forEach(Runnable::run);
@@ -531,6 +539,7 @@ public final class Simulation implements EtcdModel.Watcher {
     void halt(SimulatedInstance machine) {
         killPrograms(machine);
         machine.lockedByRestore = false;
+        Optional.ofNullable(machine.etcd).ifPresent(recent::interrupted);
         Optional.ofNullable(machine.etcd).ifPresent(etcd::kill);
         disturbed();
     }
@@ -553,6 +562,9 @@ public final class Simulation implements EtcdModel.Watcher {
             return;
         }
         note("etcd", "members are now " + entry.state().members());
+        if (flight.isEmpty()) {
+            recent.operatorChangedMembers();
+        }
         flight.ifPresent(sent -> {
             each(invariant -> invariant.changed(leader, entry, sent));
             if (sent.change() instanceof Remove remove && remove.member().voter()) {
@@ -585,7 +597,7 @@ public final class Simulation implements EtcdModel.Watcher {
         process.machine.etcdError = Optional.of(why).filter(it -> code != 0);
         startEtcdLater(process.machine);
         if (process.machine.inGroup) {
-            disturbed();
+            disturbed(process);
         }
     }
 

@@ -140,7 +140,7 @@ public record StartFaults(Simulation world) {
     }
 
     private void stop(SimulatedEtcd process) {
-        world.disturbed();
+        world.disturbed(process);
         world.etcd.kill(process);
         world.startEtcdLater(process.machine);
     }

@@ -13,6 +13,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Plan.Option;
@@ -68,7 +69,8 @@ public record ChangeInvariants(Simulation world) {
             int voters = state.voters().size();
 
             int healthy = state.countVoters(it -> !isMoved(it, flight, voters) && world.etcd.reaches(leader, it.id()));
-            if (healthy < state.quorum() && !world.excusedBy.faultSince(flight.blindSince())) {
+            if (healthy < state.quorum()
+                    && !world.excusedBy.recentLossOfVoters(state.quorum(), state, flight, leader)) {
 
                 throw violated(flight + " left " + healthy + " healthy of " + voters + " voters");
             }
@@ -121,7 +123,7 @@ public record ChangeInvariants(Simulation world) {
                     // An undetectable copy may serve at an address that no node probes.
                     .anyMatch(each -> each.disk.original == null || !world.excusedBy.unknownDataDirectory());
             if (living
-                    && !world.excusedBy.faultSince(flight.blindSince())
+                    && !world.excusedBy.recentChangeOf(id, flight, leader)
                     && !world.excusedBy.lostProbe(flight.program(), flight.blindSince())) {
                 throw violated(flight + " removed a member that serves");
             }
@@ -136,13 +138,20 @@ public record ChangeInvariants(Simulation world) {
                     .flatMap(world.aws::machine)
                     .filter(machine -> machine != flight.machine() && machine.runs())
                     .filter(machine -> world.wasExpectedFor(machine.id, 0) && voter.isAt(machine.address))
-                    .filter(machine -> !world.excuses(
-                            Excuse.RECENT_CHANGE,
-                            machine.bootedAt >= flight.observedSince() || !world.wasExpectedFor(machine.id, MAX_AGE)))
+                    .filter(machine -> !world.excuses(Excuse.RECENT_CHANGE, hasJustReturned(machine, flight)))
                     .isPresent();
-            if (expected && !world.excusedBy.wrongAwsAnswer() && !world.excusedBy.faultSince(flight.blindSince())) {
+            if (expected && !world.excusedBy.wrongAwsAnswer()) {
                 throw violated(flight + " removed a voter whose instance runs, and is wanted by its group");
             }
+        }
+
+        /** Whether AWS may have shown the instance as stopped, or as not expected. A reboot does not show there. */
+        private boolean hasJustReturned(SimulatedInstance machine, InFlight flight) {
+            Predicate<Group> runs = group -> group.find(machine.id)
+                    .filter(it -> it.state() == InstanceState.RUNNING)
+                    .isPresent();
+            return !world.wasExpectedFor(machine.id, MAX_AGE)
+                    || !world.aws.heldFor(world.time.now() - flight.observedSince(), runs);
         }
     }
 
@@ -219,7 +228,10 @@ public record ChangeInvariants(Simulation world) {
             }
             boolean seen = world.etcd.processes().stream()
                     .filter(process -> world.isOfGroup(process) && process.disk.decided())
-                    .filter(process -> !world.excuses(Excuse.RECENT_CHANGE, process.startedAt >= since))
+                    .filter(process -> !world.excuses(
+                            Excuse.RECENT_CHANGE,
+                            process.startedAt >= since
+                                    || world.recent.hasChanged(process.address(), flight.machine(), since)))
                     .filter(process -> flight.program().listedByAws.contains(process.machine.id)
                             || !world.excusedBy.wrongAwsAnswer())
                     .anyMatch(process -> !world.excuses(
@@ -227,7 +239,6 @@ public record ChangeInvariants(Simulation world) {
                             process.frozen || !world.network.connected(flight.machine().address, process.address())));
             if (seen
                     && !world.excuses(Excuse.WRONG_AWS_ANSWER, world.calls.awsMixes)
-                    && !world.excusedBy.faultSince(since)
                     && !world.excusedBy.lostProbe(flight.program(), since)) {
                 throw violated(flight + " joins a stray cluster while a member of another is there");
             }
@@ -240,7 +251,10 @@ public record ChangeInvariants(Simulation world) {
 
         @Override
         public void committed(SimulatedEtcd leader, Entry entry) {
-            entry.state().members().forEach(member -> addedAt.putIfAbsent(member.id(), world.time.now()));
+            ClusterState before = Objects.requireNonNull(entry.before()).state();
+            entry.state().members().stream()
+                    .filter(member -> before.find(member.id()).isEmpty())
+                    .forEach(member -> addedAt.put(member.id(), world.time.now()));
         }
 
         @Override
@@ -252,7 +266,7 @@ public record ChangeInvariants(Simulation world) {
                 if (!other.started()
                         && !world.excuses(
                                 Excuse.RECENT_CHANGE,
-                                addedAt.getOrDefault(other.id(), Long.MAX_VALUE) >= flight.blindSince())) {
+                                addedAt.getOrDefault(other.id(), Long.MIN_VALUE) >= flight.blindSince())) {
                     throw violated(flight + " was added while " + other + " has not started");
                 }
             }
@@ -319,7 +333,7 @@ public record ChangeInvariants(Simulation world) {
             boolean hasCaughtUp = world.etcd
                     .processesOf(promote.member().id())
                     .anyMatch(it -> it.serves() && leader.disk.lastIndex() - it.disk.lastIndex() <= MOST_BEHIND);
-            if (!hasCaughtUp && !world.excusedBy.faultSince(flight.blindSince())) {
+            if (!hasCaughtUp && !world.excusedBy.recentChangeOf(promote.member().id(), flight, leader)) {
                 throw violated(flight + " gave a vote to a learner that is not in step");
             }
         }
@@ -401,7 +415,11 @@ public record ChangeInvariants(Simulation world) {
                     && flight.sentAt() - endsSince.getOrDefault(machine, flight.sentAt())
                             < Program.REPLACE_TIMEOUT.toMillis() - MAX_AGE - Program.INTERVAL.toMillis();
             int left = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
-            if (leaves && held && left < world.aws.desired && !excusesLeaving(flight, own)) {
+            if (leaves
+                    && held
+                    && left < world.aws.desired
+                    && !world.excusedBy.recentLossOfVoters(world.aws.desired, entry.state(), flight, leader)
+                    && !excusesLeaving(flight, own, leader)) {
                 throw violated(flight + " left " + left + " voters of " + world.aws.desired);
             }
         }
@@ -413,14 +431,15 @@ public record ChangeInvariants(Simulation world) {
             }
         }
 
-        private boolean excusesLeaving(InFlight flight, SimulatedEtcd own) {
+        private boolean excusesLeaving(InFlight flight, SimulatedEtcd own, SimulatedEtcd leader) {
             // The program may have seen its etcd before it had started or found a leader, or the group before it grew.
             boolean changed = Math.max(own.startedAt, electedAt) >= flight.blindSince()
                     || world.plan.steps().stream()
-                            .anyMatch(step ->
-                                    step.kind() == Step.Kind.SCALE_OUT && step.at() > flight.sentAt() - 2 * MAX_AGE);
+                            .anyMatch(step -> step.kind() == Step.Kind.SCALE_OUT
+                                    && step.at() > flight.sentAt() - 2 * MAX_AGE
+                                    && step.at() <= world.time.now());
             return world.excuses(Excuse.RECENT_CHANGE, changed)
-                    || world.excusedBy.faultSince(flight.blindSince())
+                    || world.excusedBy.recentChangeOf(own.self(), flight, leader)
                     || world.excusedBy.lostProbe(flight.program(), flight.observedSince())
                     || world.excusedBy.wrongAwsAnswer();
         }

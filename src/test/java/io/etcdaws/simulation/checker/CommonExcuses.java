@@ -1,14 +1,29 @@
 package io.etcdaws.simulation.checker;
 
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.ClusterState;
 import io.etcdaws.simulation.etcd.Entry;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.program.InFlight;
 import io.etcdaws.simulation.program.Program;
 
 /** The excuses that several invariants share. Each method counts, so ask only about a promise that is broken. */
 public record CommonExcuses(Simulation world) {
-    boolean faultSince(long moment) {
-        return world.excuses(Excuse.RECENT_CHANGE, world.disturbedSince(moment));
+    /** Whether the leader would reach that many voters without the failures that the sender of a change could not have seen. */
+    boolean recentLossOfVoters(int needed, ClusterState state, InFlight flight, SimulatedEtcd leader) {
+        int before = state.countVoters(
+                it -> world.etcd.reaches(leader, it.id()) || world.recent.hasChanged(it.id(), flight, leader));
+        int now = state.countVoters(it -> world.etcd.reaches(leader, it.id()));
+        return world.excuses(
+                Excuse.RECENT_CHANGE,
+                (before >= needed && before > now) || world.recent.hasOperatorChangedMembers(flight.blindSince()));
+    }
+
+    /** Whether a member has ceased or begun to answer too late for the sender of a change to see it. */
+    boolean recentChangeOf(MemberId member, InFlight flight, SimulatedEtcd leader) {
+        return world.excuses(Excuse.RECENT_CHANGE, world.recent.hasChanged(member, flight, leader));
     }
 
     boolean lostProbe(Program program, long since) {

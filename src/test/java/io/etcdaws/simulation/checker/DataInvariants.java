@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -273,10 +274,11 @@ public record DataInvariants(Simulation world) {
                                     && world.excusedBy.wrongAwsAnswer()));
         }
 
-        /** Whether the tag has shown a restore that replaces this machine's data, in the last milliseconds. */
+        /** Whether a restore was to replace this machine's data in the last milliseconds, and AWS has not told the node otherwise. */
         private boolean wasReplacedWithin(long millis, SimulatedInstance machine) {
             ClusterId cluster = Objects.requireNonNull(machine.data).cluster;
-            return world.aws.wasTaggedWithin(millis, tag -> isRestoreOfOther(tag, cluster));
+            Predicate<ClusterTag> replaces = tag -> isRestoreOfOther(tag, cluster);
+            return world.aws.wasTaggedWithin(millis, replaces) && world.recent.wasLastTold(machine, replaces);
         }
 
         private void check(SimulatedInstance machine, String what, BooleanSupplier excused) {

@@ -19,7 +19,7 @@ public enum Excuse {
     PRUNED_EARLY,
     /** The cluster was lost within an interval of its first snapshot, before the recording began. See "Going back to a moment". */
     FIRST_SNAPSHOT_TOO_RECENT,
-    /** The facts changed in the seconds between the observation and the action. See "What a node cannot know". */
+    /** A fact that the action depends on changed in the seconds after the observation. See "What a node cannot know". */
     RECENT_CHANGE,
     /** A member seemed to be down, because its answer was lost or late. See "What a node cannot know". */
     LOST_PROBE,

@@ -307,8 +307,11 @@ public record FormingInvariants(Simulation world) {
                     .toList();
             return world.excuses(
                             Excuse.RECENT_CHANGE,
-                            changedAt >= since || foreign.stream().anyMatch(peer -> peer.startedAt >= since))
-                    || world.excusedBy.faultSince(since)
+                            changedAt >= since
+                                    || foreign.stream().anyMatch(peer -> peer.startedAt >= since)
+                                    || file.all().stream()
+                                            .anyMatch(url -> world.recent.hasChanged(
+                                                    world.resolve(url.host()), program.machine, since)))
                     || world.excusedBy.pause(program, since)
                     || world.excuses(Excuse.CHANGE_DURING_LOOK_UP, program.repeatedLookUpAt(changedAt))
                     || world.excusedBy.unseenDiskFault(program.machine)

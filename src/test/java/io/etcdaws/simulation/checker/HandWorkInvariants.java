@@ -2,6 +2,7 @@ package io.etcdaws.simulation.checker;
 
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -9,7 +10,9 @@ import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.InFlight;
 import io.etcdaws.simulation.program.Program;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The program leaves a paused group alone, and an operator's mistake does not serve beside the group's cluster. */
@@ -78,11 +81,11 @@ public record HandWorkInvariants(Simulation world) {
     /** While the tagged cluster serves, the data of a stray one does not start, a round stops its etcd, and its data stays. */
     final class NoSecondClusterServes extends Invariant {
 
-        private long electedAt;
+        private final Map<ClusterId, Long> electedAt = new HashMap<>();
 
         @Override
         public void elected(SimulatedEtcd leader) {
-            electedAt = world.time.now();
+            electedAt.put(leader.disk.cluster, world.time.now());
         }
 
         @Override
@@ -137,10 +140,13 @@ public record HandWorkInvariants(Simulation world) {
                     || world.excusedBy.beingOutside(program.machine)
                     || world.excuses(
                             Excuse.RECENT_CHANGE,
-                            electedAt >= since - MAX_AGE
+                            electedAt.getOrDefault(leader.disk.cluster, Long.MIN_VALUE) >= since - MAX_AGE
+                                    || leader.state()
+                                                    .countVoters(it ->
+                                                            world.recent.hasChanged(it.id(), program.machine, since))
+                                            > 0
                                     || !world.aws.wasTaggedFor(
                                             world.time.now() - since + MAX_AGE, tag -> tag.names(leader.disk.cluster)))
-                    || world.excusedBy.faultSince(since)
                     || world.excusedBy.pause(program, since)
                     || world.excusedBy.lostProbe(program, since)
                     || world.excuses(

@@ -2,6 +2,7 @@ package io.etcdaws.simulation.checker;
 
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.etcd.ClusterState;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.function.Predicate;
 
 /** The jobs do their work, and no harm. */
 public record JobInvariants(Simulation world) {
@@ -151,11 +153,15 @@ public record JobInvariants(Simulation world) {
         @Override
         public void defragments(Program program, SimulatedEtcd process) {
             ClusterState state = process.state();
-            boolean kept = state.voters().size() < 3
-                    || state.hasQuorumOf(voter -> !voter.id().equals(process.self())
-                            && world.etcd.processesOf(voter.id()).anyMatch(world.etcd::healthy));
             long blind = world.time.now() - 2 * MAX_AGE;
-            if (!kept && !world.excusedBy.faultSince(blind) && !world.excusedBy.pause(program, blind)) {
+            Predicate<Member> other = voter -> !voter.id().equals(process.self());
+            Predicate<Member> healthy =
+                    voter -> world.etcd.processesOf(voter.id()).anyMatch(world.etcd::healthy);
+            Predicate<Member> justLost = voter -> world.recent.hasChanged(voter.id(), program.machine, blind);
+            boolean kept = state.voters().size() < 3 || state.hasQuorumOf(other.and(healthy));
+            if (!kept
+                    && !world.excuses(Excuse.RECENT_CHANGE, state.hasQuorumOf(other.and(healthy.or(justLost))))
+                    && !world.excusedBy.pause(program, blind)) {
                 throw violated(program + " defragments " + process.machine + ", which the quorum needs");
             }
         }

@@ -119,7 +119,8 @@ public record RebuildInvariants(Simulation world) {
             int voters = entry.state().voters().size();
             int running = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
             int needed = ofUnusableData.contains(flight) ? (voters + 1) / 2 + 1 : voters;
-            if ((voters < 2 || running < needed) && !world.excusedBy.faultSince(flight.blindSince())) {
+            if ((voters < 2 || running < needed)
+                    && !world.excusedBy.recentLossOfVoters(Math.max(2, needed), entry.state(), flight, leader)) {
                 throw violated(flight + " left " + running + " running of " + voters + " voters");
             }
         }
@@ -166,7 +167,7 @@ public record RebuildInvariants(Simulation world) {
             if (!world.excuses(
                             Excuse.DISPUTED_VOTE_NEEDED,
                             count(before, it -> world.wasExpectedFor(it.machine.id, MAX_AGE)) < before.quorum())
-                    && !world.excusedBy.faultSince(program.comparedAt - MAX_AGE)
+                    && !world.excuses(Excuse.RECENT_CHANGE, hasChangedSinceComparison(before, program))
                     && !world.excuses(
                             Excuse.LOST_PROBE,
                             program.maintenanceFailedAt >= program.comparedAt
@@ -178,6 +179,14 @@ public record RebuildInvariants(Simulation world) {
                     && !world.excusedBy.lostProbe(program, program.comparedAt - MAX_AGE)) {
                 throw violated(flight + " gives a vote to a copy of disputed data");
             }
+        }
+
+        /** Whether a member has other values than in the comparison, or may have given no hash. */
+        private boolean hasChangedSinceComparison(ClusterState state, Program program) {
+            long since = program.comparedAt - MAX_AGE;
+            return state.members().stream()
+                    .anyMatch(it -> world.recent.hasChangedValues(it.id(), since)
+                            || world.recent.hasChanged(it.id(), program.machine, since));
         }
 
         private int count(ClusterState state, Predicate<SimulatedEtcd> which) {

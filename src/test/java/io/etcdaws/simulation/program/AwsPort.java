@@ -76,7 +76,9 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     private Group told() {
-        return world.calls.report(world.aws.group(world.calls.awsAge()));
+        Group answer = world.calls.report(world.aws.group(world.calls.awsAge()));
+        world.recent.awsAnswered(program, answer);
+        return answer;
     }
 
     @Override
