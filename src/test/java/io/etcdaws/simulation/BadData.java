@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -98,31 +99,18 @@ public final class BadData {
         List<SimulatedInstance> bad = world.machines().stream()
                 .filter(machine -> machine.runs() && machine.hasData(BadData::isBad))
                 .toList();
-        if (bad.isEmpty()) {
+        SimulatedEtcd leader = world.leader().orElse(null);
+        // Without a leader, bad data explains only a lost majority, which Recovery judges.
+        if (bad.isEmpty() || leader == null) {
             return Optional.empty();
         }
-        int voters =
-                world.leader().map(leader -> leader.state().voters().size()).orElse(0);
-        return Excuse.NO_SAFE_REBUILD
-                .when(voters < 3 || (bad.size() > 1 && !areOutvoted(bad, voters)))
-                .or(() -> Excuse.UNKNOWN_DATA_DIRECTORY.when(!world.plan.dataSeen()))
+        return Excuse.UNKNOWN_DATA_DIRECTORY
+                .when(!world.plan.dataSeen())
                 .or(() -> Excuse.START_WITHOUT_ONCE.when(!world.plan.decidesStarts()))
                 .or(() -> Excuse.OUTSIDE_THE_GROUP.when(bad.stream().anyMatch(it -> !it.inGroup)))
                 .or(() -> Excuse.REBUILT_TWICE.when(bad.stream().anyMatch(it -> it.rebuilt.size() >= 2)))
-                .or(() -> Excuse.UNTAGGED_DAMAGE.when(bad.stream().anyMatch(this::hasDataOfAnotherCluster)))
-                .or(() -> Excuse.ONLY_NEW_WITNESSES.when(bad.stream().anyMatch(BadData::hasOnlyNewWitnesses)));
-    }
-
-    private boolean hasDataOfAnotherCluster(SimulatedInstance machine) {
-        return world.leader().stream()
-                .anyMatch(leader -> machine.hasData(data -> data.damaged && !data.cluster.equals(leader.disk.cluster)));
-    }
-
-    private static boolean areOutvoted(List<SimulatedInstance> bad, int voters) {
-        return voters >= 5 && bad.size() == 2;
-    }
-
-    private static boolean hasOnlyNewWitnesses(SimulatedInstance machine) {
-        return machine.periodic().stream().anyMatch(program -> program.jobPorts.isUndecided());
+                .or(() -> Excuse.UNTAGGED_DAMAGE.when(bad.stream()
+                        .anyMatch(it -> it.hasData(data -> data.damaged && !data.cluster.equals(leader.disk.cluster)))))
+                .or(() -> world.disputes.whyUnsettled(leader));
     }
 }

@@ -154,7 +154,11 @@ public final class Mutant {
                 then(Kind.PAUSE_IN_CHANGE, 1, 0, 1, 8, 40)
                         .then(Kind.INTERRUPT, 1, 1, 2)
                         .then(Kind.FREEZE_ETCD, 2, 500, 12_000, 40);
-            case BAD_DATA_IS_REBUILT -> then(Kind.DAMAGE, 1, 0, 5_000);
+            case BAD_DATA_IS_REBUILT ->
+                then(Kind.DAMAGE, 1, 0, 5_000)
+                        .then(Kind.DIVERGE, 2, 0, 5_000)
+                        .nodes(4)
+                        .caughtBy("ConvergesInTheEnd");
             case REBUILD_NEEDS_SAFE_REST ->
                 then(Kind.FREEZE_ETCD, 0, 20_000, 21_000, 150)
                         .then(Kind.DIVERGE, 1, 21_000, 25_000)

@@ -22,6 +22,7 @@ import io.etcdaws.simulation.checker.ChangeInvariants;
 import io.etcdaws.simulation.checker.CommonExcuses;
 import io.etcdaws.simulation.checker.Convergence;
 import io.etcdaws.simulation.checker.DataInvariants;
+import io.etcdaws.simulation.checker.Disputes;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.checker.FormingInvariants;
 import io.etcdaws.simulation.checker.HandWorkInvariants;
@@ -102,6 +103,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public final Recovery recovery = new Recovery(this);
     public final CommonExcuses excusedBy = new CommonExcuses(this);
     public final RecentChanges recent = new RecentChanges(this);
+    public final Disputes disputes = new Disputes(this);
     public final BadData badData = new BadData(this);
     public final DiskFaults diskFaults = new DiskFaults(this);
     public final Steadiness steadiness = new Steadiness(this);
@@ -134,7 +136,7 @@ public final class Simulation implements EtcdModel.Watcher {
                     new LifecycleInvariants(this).all(),
                     new JobInvariants(this).all(),
                     new ProgressInvariants(this).all(),
-                    List.of(losses, wrongSnapshots, firstRestores))
+                    List.of(losses, disputes, wrongSnapshots, firstRestores))
             .flatMap(List::stream)
             .toList();
     private final @Nullable Consumer<String> transcript;

@@ -40,7 +40,7 @@ public final class Steadiness {
     }
 
     /** Whether periodic mode runs there, has seen its member, and can call it. */
-    boolean isAttended(SimulatedInstance machine) {
+    public boolean isAttended(SimulatedInstance machine) {
         return world.calls.lost + world.calls.slow == 0
                 && machine.periodic().stream()
                         .anyMatch(it -> it.sawMemberAt > it.configuredAt

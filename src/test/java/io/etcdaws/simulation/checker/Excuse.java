@@ -61,11 +61,11 @@ public enum Excuse {
     LISTED_AS_UNSTARTED,
     /** Wrong values got a majority before the node with the right ones had compared its data. See "Damage". */
     WRONG_MAJORITY,
-    /** The majority depends on new members, which have copied the leader's values. See "Damage". */
+    /** The majority depends on members that joined after the last comparison that a node had the time for. See "Damage". */
     ONLY_NEW_WITNESSES,
     /** The quorum needed the vote of a member that had copied disputed values. See "Damage". */
     DISPUTED_VOTE_NEEDED,
-    /** The cluster had no quorum, fewer than three voters, or too many bad members. See "What needs an operator". */
+    /** The voters have different values, and none of the values has a majority. See "What needs an operator". */
     NO_SAFE_REBUILD,
     /** Only a member outside the group had the right data, so no backup was made. See "What needs an operator". */
     ONLY_WRONG_DATA,

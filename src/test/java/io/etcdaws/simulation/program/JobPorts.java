@@ -11,7 +11,6 @@ import io.etcdaws.membership.round.LastSnapshots;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
@@ -129,10 +128,8 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         }));
     }
 
-    /** Whether the comparisons have shown a difference, and leave it to an operator. */
-    public boolean isUndecided() {
-        return jobs.agreement().verdict() == Agreement.Verdict.UNKNOWN
-                && conditions.all().stream().anyMatch(it -> it.kind() == Condition.Kind.DATA_DIFFERS);
+    public boolean reports(Condition.Kind kind) {
+        return conditions.all().stream().anyMatch(it -> it.kind() == kind);
     }
 
     private void conditionsChanged(List<Condition> begun) {
