@@ -11,7 +11,7 @@ public enum Excuse {
     WRITE_IN_TRANSIT,
     /** The clocks of the node and the store were wrong in the same direction. See "Going back to a moment". */
     BOTH_CLOCKS_WRONG,
-    /** Wrong values came from a disk, or from a snapshot that is not marked as suspect. See "Going back to a moment". */
+    /** Wrong values were restored before any node had the time to prove them wrong. See "Going back to a moment". */
     WRONG_VALUES_RESTORED,
     /** The cluster lost writes, and used their revisions again. See "Going back to a moment". */
     REVISIONS_REUSED,

@@ -192,7 +192,9 @@ public final class MomentsAreExact extends Invariant {
         }
         if (result.wrongValues() != 0 && !answer.question.acceptsSuspect()) {
             found.add(new Mistake(
-                    "it has a member's wrong values", any -> false, () -> causes.excuseWrongValues(answer)));
+                    "it has a member's wrong values",
+                    any -> false,
+                    () -> causes.excuseWrongValues(answer, result.wrongValues())));
         }
         moment.time().ifPresent(time -> {
             history.missing(answer.cluster, answer.revision, time)

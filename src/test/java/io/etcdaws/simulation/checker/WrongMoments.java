@@ -54,10 +54,13 @@ record WrongMoments(Simulation world) {
     }
 
     /** A mark in the store never grants this excuse. It only withdraws it. */
-    boolean excuseWrongValues(Answer answer) {
+    boolean excuseWrongValues(Answer answer, int wrongValues) {
         String snapshot = answer.source().replace("+changes", "");
         boolean known = world.wrongSnapshots.wasExposedBefore(
-                        snapshot, answer.question().at())
+                        snapshot,
+                        answer.cluster(),
+                        wrongValues,
+                        answer.question().at())
                 || answer.question().stored().isSuspect(snapshot);
         return world.excuses(Excuse.WRONG_VALUES_RESTORED, !known);
     }

@@ -1,8 +1,10 @@
 package io.etcdaws.simulation.checker;
 
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
@@ -16,9 +18,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /** A snapshot with a member's wrong values is marked as suspect if a right majority served when it was saved, or has outvoted the member since. */
@@ -26,13 +30,25 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     /** In milliseconds: longer than a round, in which a node sees who serves, or tries a failed job again. */
     private static final long SOON = 45_000;
 
-    private record Outvoted(Program program, MemberId member, long at) {}
+    /** In milliseconds: long enough for the next regular comparison, and for two more that prove a difference. */
+    private static final long PROVEN_AFTER = 6 * Program.INTERVAL.toMillis();
+
+    /** The wrong values that one fault has caused, in one cluster. A restored cluster cannot outvote those that it began with. */
+    private record Values(ClusterId cluster, int number) {
+        Values(DataDisk data) {
+            this(data.cluster, data.wrongValues);
+        }
+    }
+
+    private record Outvoted(Program program, MemberId member, Values values, long at) {}
 
     private final Simulation world;
     /** The descriptions of the snapshots with wrong values. */
     private final Set<String> wrong = new TreeSet<>();
 
     private final Map<String, Long> exposedAt = new HashMap<>();
+    private final Map<Values, Long> provenAt = new HashMap<>();
+    private final Map<SimulatedEtcd, Long> inMinoritySince = new HashMap<>();
     private final List<Outvoted> outvoted = new ArrayList<>();
 
     public WrongSnapshotsAreMarked(Simulation world) {
@@ -91,19 +107,22 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     @Override
     public void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
         if (RebuildInvariants.isRebuild(flight)
-                && flight.machine().hasData(it -> it.wrongValues != 0 && !it.damaged && !it.lacksAcknowledgedEntries())
-                && !wrong.isEmpty()) {
-            outvoted.add(new Outvoted(flight.program(), voter.id(), world.time.now()));
+                && flight.machine()
+                        .hasData(it -> it.wrongValues != 0 && !it.damaged && !it.lacksAcknowledgedEntries())) {
+            Values values = new Values(Objects.requireNonNull(flight.machine().data));
+            outvoted.add(new Outvoted(flight.program(), voter.id(), values, world.time.now()));
         }
     }
 
     @Override
     public void tick() {
+        followMinority();
         outvoted.removeIf(
                 it -> !it.program.alive() || it.program.pausedSince(it.at) || world.store.lostAt > it.at - SOON);
         for (Outvoted one : List.copyOf(outvoted)) {
             if (Math.min(world.time.now() - one.at, world.steadiness.ofStore()) > SOON) {
                 outvoted.remove(one);
+                provenAt.putIfAbsent(one.values, world.time.now());
                 wrong.stream()
                         .filter(file -> StoredDates.of(world).isSavedBy(file, one.member))
                         .forEach(this::requireMark);
@@ -111,9 +130,29 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         }
     }
 
+    /** A member counts as outvoted once its node had the time to prove that, even if it is not rebuilt. */
+    private void followMinority() {
+        long now = world.time.now();
+        List<SimulatedEtcd> minority = world.etcd.processes().stream()
+                .filter(it -> it.disk.wrongValues != 0 && !provenAt.containsKey(new Values(it.disk)))
+                .filter(world.disputes::isOutvoted)
+                .toList();
+        inMinoritySince.keySet().retainAll(minority);
+        for (SimulatedEtcd process : minority) {
+            long since = inMinoritySince.computeIfAbsent(process, any -> now);
+            if (Math.min(now - since, world.steadiness.ofCluster()) > PROVEN_AFTER) {
+                inMinoritySince.remove(process);
+                world.note("checker", "the node of " + process.machine + " had the time to prove its values wrong");
+                process.machine
+                        .periodic()
+                        .forEach(it -> outvoted.add(new Outvoted(it, process.self(), new Values(process.disk), now)));
+            }
+        }
+    }
+
     @Override
     public boolean isPending() {
-        return !outvoted.isEmpty();
+        return !outvoted.isEmpty() && !wrong.isEmpty();
     }
 
     private void requireMark(String file) {
@@ -125,8 +164,9 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         world.note("checker", "snapshot " + snapshot + " must be marked as suspect, and is");
     }
 
-    boolean wasExposedBefore(String snapshot, long moment) {
-        return exposedAt.getOrDefault(snapshot, Long.MAX_VALUE) < moment
-                && world.store.lostAt < exposedAt.getOrDefault(snapshot, 0L);
+    /** Whether the program had to know by then that a snapshot, or any source with the same values, is wrong. */
+    boolean wasExposedBefore(String snapshot, ClusterId cluster, int wrongValues, long moment) {
+        return Stream.of(exposedAt.get(snapshot), provenAt.get(new Values(cluster, wrongValues)))
+                .anyMatch(at -> at != null && at < moment && world.store.lostAt < at);
     }
 }

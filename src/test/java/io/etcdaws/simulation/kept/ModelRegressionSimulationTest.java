@@ -185,6 +185,18 @@ final class ModelRegressionSimulationTest {
     }
 
     @Test
+    void valuesCountAsProvenWrongAlthoughAPausePreventsTheRebuild() {
+        KeptSchedule.of(1, 3, Version.V3_5, 400_000, Option.SNAPSHOTS)
+                .at(70_000, Kind.PAUSE_GROUP, 0, 80)
+                .at(75_000, Kind.FREEZE_ETCD, 2, 45)
+                .at(76_000, Kind.DIVERGE, 0, 1)
+                .assertReaches(
+                        "has wrong values",
+                        "had the time to prove its values wrong",
+                        "must be marked as suspect, and is");
+    }
+
+    @Test
     void aLossJustAfterTheFirstSnapshotIsExcused() {
         KeptSchedule.of(
                         7557750856803588460L,
