@@ -44,8 +44,8 @@ final class TlsMaterial {
         KeyManager[] keyManagers = certFile.isPresent() && keyFile.isPresent()
                 ? new KeyManager[] {identity(certFile.get(), keyFile.get())}
                 : new KeyManager[0];
-        TrustManager @Nullable [] trustManagers =
-                settings.insecureSkipVerify() ? new TrustManager[] {new TrustEverything()} : trust(settings.caFile());
+        TrustManager[] trustManagers = {settings.insecureSkipVerify() ? new TrustEverything() : trust(settings.caFile())
+        };
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keyManagers, trustManagers, null);
@@ -56,20 +56,21 @@ final class TlsMaterial {
         }
     }
 
-    /** Null means the certificate authorities of the JDK. */
-    private TrustManager @Nullable [] trust(Optional<Path> caFile) throws CredentialsException {
-        if (caFile.isEmpty()) {
-            return null;
-        }
-        Path file = caFile.get();
+    private TrustManager trust(Optional<Path> caFile) throws CredentialsException {
+        String source = caFile.map(Path::toString).orElse("Java's trust store, which is used without etcd.tls.ca-file");
         try {
-            List<X509Certificate> authorities = certificates(file);
-            authorities.forEach(it -> warnUnlessValid(file, it));
-            return trusting(authorities);
+            TrustManager[] managers = caFile.isEmpty() ? managersOf(null) : trusting(authoritiesIn(caFile.get()));
+            return new NamedAuthorities((X509ExtendedTrustManager) managers[0], source);
         } catch (GeneralSecurityException | IOException e) {
             throw new CredentialsException(
-                    "cannot use the certificates in " + file + " as a trust store: " + e.getMessage(), e);
+                    "cannot use the certificates in " + source + " as a trust store: " + e.getMessage(), e);
         }
+    }
+
+    private List<X509Certificate> authoritiesIn(Path file) throws CredentialsException {
+        List<X509Certificate> authorities = certificates(file);
+        authorities.forEach(it -> warnUnlessValid(file, it));
+        return authorities;
     }
 
     static TrustManager[] trusting(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
@@ -78,6 +79,11 @@ final class TlsMaterial {
         for (X509Certificate certificate : authorities) {
             store.setCertificateEntry("ca-" + store.size(), certificate);
         }
+        return managersOf(store);
+    }
+
+    /** Null means the authorities of Java. */
+    private static TrustManager[] managersOf(@Nullable KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return factory.getTrustManagers();

@@ -54,7 +54,8 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     @Test
     void trustsEveryAuthorityOfItsBundleAndNoOther() throws Exception {
         trust(OTHER_CA);
-        assertRejected(probe(url), "TLS");
+        assertRejected(probe(url), "TLS: its certificate is from the authority 'CN=");
+        assertRejected(probe(url), "', which is not in /");
         trust(OTHER_CA + CA);
         assertInstanceOf(Serving.class, probe(url));
     }
