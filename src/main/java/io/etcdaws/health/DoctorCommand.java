@@ -100,7 +100,7 @@ public final class DoctorCommand implements Query {
         Comparer comparer = cluster.comparer();
         return SeenCluster.in(seen)
                 .map(SeenCluster::view)
-                .filter(ComparisonSchedule::hasPair)
+                .filter(view -> ComparisonSchedule.hasPair(view) && DataComparison.isPossible(seen))
                 .map(view -> DataComparison.of(comparer.all(seen, view), view));
     }
 

@@ -100,12 +100,13 @@ public record HealthCollector(
                 ? settings.etcd().probeTimeout()
                 : settings.etcd().changeTimeout();
         Map<Address, MemberMetrics> metrics = new HashMap<>();
-        Map<MemberId, Set<MemberId>> connections = new HashMap<>();
+
         List<Duration> clocksOff = new ArrayList<>();
-        for (Answer answer :
-                askAll(seen.peers(), at -> client.metrics(settings.etcd().endpoint(at)), patience)) {
+        List<Answer> answers =
+                askAll(seen.peers(), at -> client.metrics(settings.etcd().endpoint(at)), patience);
+        for (Answer answer : answers) {
             metrics.put(answer.address(), answer.metrics());
-            connections.put(answer.member(), answer.metrics().connected());
+
             if (!answer.address().equals(seen.self().address())) {
                 answer.metrics().at().ifPresent(at -> clocksOff.add(Duration.between(at, answer.receivedAt())));
             }
@@ -143,19 +144,34 @@ public record HealthCollector(
                 clocksOff.stream().max(Comparator.comparing(Duration::abs)),
                 certificates,
                 diskFree(),
-                Optional.ofNullable(metrics.get(seen.self().address()))
-                        .map(MemberMetrics::slowWrites)
-                        .orElse(OptionalDouble.empty()),
+                slowWritesAt(seen.self().address(), answers),
                 metrics.values().stream()
                         .flatMapToLong(it -> it.quota().stream())
                         .min(),
-                connections,
+                connectionsIn(answers),
                 new BackupFacts(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
         return new Health(seen, settings.policy(), facts);
     }
 
     record Answer(Address address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}
+
+    /** A metric that is missing is no fault, so a member that does not report its connections is left out. */
+    static Map<MemberId, Set<MemberId>> connectionsIn(List<Answer> answers) {
+        Map<MemberId, Set<MemberId>> connections = new HashMap<>();
+        answers.stream()
+                .filter(it -> it.metrics().reportsConnections())
+                .forEach(it -> connections.put(it.member(), it.metrics().connected()));
+        return connections;
+    }
+
+    /** Empty only if that member has not answered. */
+    static OptionalDouble slowWritesAt(Address address, List<Answer> answers) {
+        return answers.stream()
+                .filter(it -> it.address().equals(address))
+                .mapToDouble(it -> it.metrics().slowWrites().orElse(0))
+                .findFirst();
+    }
 
     /** Asks the members that serve, all at once. Leaves out those that do not report their metrics in time. */
     static List<Answer> askAll(

@@ -5,18 +5,49 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.Samples;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class HealthCollectorTest {
+    @Test
+    void aMetricThatEtcd2LacksIsNoFault() throws IOException {
+        Map<String, Double> recorded = Files.readAllLines(Path.of("src/test/resources/metrics/etcd-2.3.8.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(words -> words[0], words -> Double.valueOf(words[1])));
+        List<HealthCollector.Answer> old = List.of(answer(recorded));
+
+        assertEquals(Map.of(), HealthCollector.connectionsIn(old));
+        assertEquals(OptionalDouble.of(0), HealthCollector.slowWritesAt(Samples.address(1), old));
+        assertEquals(OptionalDouble.empty(), HealthCollector.slowWritesAt(Samples.address(2), old));
+    }
+
+    @Test
+    void aMemberThatReportsOnlyLostConnectionsHasNone() {
+        var isolated = answer(Map.of("etcd_network_active_peers{Local=\"1\",Remote=\"2\"}", 0.0));
+
+        assertEquals(Map.of(new MemberId(1), Set.of()), HealthCollector.connectionsIn(List.of(isolated)));
+    }
+
+    private static HealthCollector.Answer answer(Map<String, Double> metrics) {
+        return new HealthCollector.Answer(
+                Samples.address(1), new MemberId(1), new MemberMetrics(metrics, Optional.empty()), Samples.T0);
+    }
+
     @Test
     void asksAllMembersBeforeItWaitsAndLeavesOutThoseThatHangOrFail() {
         Map<Address, PeerState> peers = new LinkedHashMap<>();

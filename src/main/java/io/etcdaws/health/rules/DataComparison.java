@@ -4,8 +4,10 @@ import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +16,11 @@ import java.util.Optional;
 public final class DataComparison {
 
     private DataComparison() {}
+
+    /** etcd 2 has no hash of its keys. */
+    public static boolean isPossible(Observation seen) {
+        return seen.etcdVersions().stream().map(EtcdVersion::parse).anyMatch(it -> it.atLeast(3, 0));
+    }
 
     /** Fails also if a voter that serves could not be compared. Other checks report those that do not serve. */
     public static Check of(Comparison comparison, ClusterView view) {

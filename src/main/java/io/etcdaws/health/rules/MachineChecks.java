@@ -53,7 +53,10 @@ record MachineChecks(Observation seen, Facts facts, Checklist list) {
             list.fail(
                     CheckName.DISK,
                     "less than 10 % of the disk with etcd's data is free",
-                    "delete member.old-* in etcd's data directory. If that is not enough, enlarge the volume");
+                    // Without a cluster that serves, data that was set aside may be the only copy.
+                    seen.clusters().serves()
+                            ? "delete member.old-* in etcd's data directory. If that is not enough, enlarge the volume"
+                            : "enlarge the volume. Delete no data until the cluster serves");
         }
         if (facts.slowWrites().orElse(0) > MOST_SLOW_WRITES) {
             list.fail(
@@ -69,7 +72,7 @@ record MachineChecks(Observation seen, Facts facts, Checklist list) {
         } else if (facts.slowWrites().isEmpty()) {
             list.unknownWithoutEtcd(CheckName.DISK);
         }
-        list.end(CheckName.DISK, "it is fast enough and has space");
+        list.end(CheckName.DISK, "it has space, and etcd reports no slow writes");
     }
 
     void checkData() {

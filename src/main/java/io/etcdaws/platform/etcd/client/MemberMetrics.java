@@ -82,6 +82,11 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
                 .collect(Collectors.toSet());
     }
 
+    /** etcd 2 does not, and neither does a member that has never had a connection. */
+    public boolean reportsConnections() {
+        return values.keySet().stream().anyMatch(name -> CONNECTED.matcher(name).find());
+    }
+
     /** The bytes that this member has received from another one. They grow with each heartbeat; {@link #connected} stays for minutes. */
     long receivedFrom(MemberId other) {
         return values.getOrDefault("etcd_network_peer_received_bytes_total{From=\"" + other + "\"}", 0.0)
