@@ -149,13 +149,6 @@ public record Observation(
         return group.clusterTag();
     }
 
-    /** The instance that has begun a restore, unless it can never finish it. */
-    public Optional<InstanceId> restoringNode() {
-        return tag().flatMap(ClusterTag::restore)
-                .map(ClusterTag.PendingRestore::on)
-                .filter(group::mayReturn);
-    }
-
     public Optional<Pause> pause() {
         return continuity.pause();
     }

@@ -37,7 +37,7 @@ public final class Checkup {
      * @param clockOff the largest difference between this node's clock and another node's, if known
      * @param certificates when each file expires
      * @param diskFree the free share of the disk with etcd's data
-     * @param slowWrites the share of writes to it that took longer than a heartbeat
+     * @param slowWrites the share of writes to it that took longer than a heartbeat; empty if etcd does not answer, and 0 if it has no such metric
      * @param quota of the databases
      * @param connections the members that each member is connected to, as its own metrics say
      * @param periodic what is known about periodic mode on this node
@@ -100,7 +100,7 @@ public final class Checkup {
     public static List<Check> of(Observation seen, Policy policy, Facts facts) {
         boolean isMember = policy.role() == Policy.Role.MEMBER;
         Checklist list = new Checklist(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen), facts);
-        EtcdChecks etcd = new EtcdChecks(seen, facts, list);
+        EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
         MachineChecks machine = new MachineChecks(seen, facts, list);
         new GroupChecks(seen, facts, isMember, list).checkAws();
         etcd.checkNodes();

@@ -1,6 +1,7 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
@@ -43,6 +44,11 @@ public record ClusterVerdict(Level level, String state, String detail) {
         }
         if (seen.peers(Serving.class).anyMatch(it -> it.database().corrupt())) {
             return new ClusterVerdict(Level.DOWN, "Not serving", "etcd has raised the alarm CORRUPT");
+        }
+        Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
+        if (restore.isPresent() && !seen.clusters().serves()) {
+            return new ClusterVerdict(
+                    Level.DOWN, "Restore not finished", restore.get().state());
         }
         Optional<ClusterView> view = seen.clusters().view();
         int voters = view.map(it -> it.voters().size()).orElse(0);

@@ -2,9 +2,12 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.advice.MissingQuorum;
 import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.FoundClusters;
@@ -12,16 +15,20 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks the members, their versions and their databases. */
-record EtcdChecks(Observation seen, Facts facts, Checklist list) {
+record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) {
     void checkNodes() {
         for (Instance instance : seen.group().expected()) {
             PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
@@ -43,7 +50,10 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
             }
         }
         list.end(CheckName.NODES, "etcd on each node answers this one, and is connected to the others");
-        if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
+        Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
+        if (seen.clusters().kind() == FoundClusters.Kind.NOTHING && restore.isPresent()) {
+            list.add(Check.failed(CheckName.CLUSTER, restore.get().problem()));
+        } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
             UnreadableMembers.in(seen)
                     .ifPresentOrElse(
                             running -> list.fail(
@@ -65,25 +75,23 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
         checkVersions();
     }
 
-    /** A restore keeps etcd stopped on all nodes. */
+    /** During a restore, or without quorum, a start of etcd may never succeed. The advice for the cluster knows where it helps. */
     private Fix toBringBack(Instance instance, PeerState state) {
-        return seen.restoringNode()
-                .filter(any -> state instanceof NotServing)
-                .map(MissingQuorum::toFinishRestoreOn)
-                .orElseGet(() -> NodeFault.fixFor(instance, seen));
+        boolean dependsOnCluster = UnfinishedRestore.in(seen).isPresent()
+                || seen.clusters().withoutQuorum().isPresent();
+        return state instanceof NotServing && dependsOnCluster
+                ? Fix.of("follow the fix for the cluster")
+                : NodeFault.fixFor(instance, seen);
     }
 
     private Fix toStartMembers() {
-        if (seen.restoringNode().isPresent()) {
-            return MissingQuorum.toFinishRestoreOn(seen.restoringNode().get());
-        }
         ClusterVerdict verdict = ClusterVerdict.of(seen);
         if (ClusterVerdict.mayServeUnread(seen) || verdict.equals(ClusterVerdict.HANGING)) {
             return Fix.of(
                     "correct the other problems first, because an etcd that cannot be read may still be a member");
         }
         if (verdict.equals(ClusterVerdict.NO_CLUSTER) && !seen.dataDirectory().holdsData()) {
-            return Fix.of("wait while the nodes form a cluster. To see the next step, run on a node", OwnCommand.PLAN);
+            return toFormCluster();
         }
         if (seen.group().mayHoldData().isEmpty()) {
             return Fix.of("let the group launch instances, and run on one of them", OwnCommand.RESTORE_LATEST);
@@ -97,14 +105,45 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
                 OwnCommand.RESTORE_LATEST);
     }
 
+    private Fix toFormCluster() {
+        if (seen.group().desiredInstances() == 0) {
+            return Fix.of(
+                    "give the group instances",
+                    ToolCommand.setCapacity(seen.group().name(), 3));
+        }
+        return waitUnlessStuck("wait while the nodes form a cluster");
+    }
+
+    /** Only periodic mode completes a change that a start of etcd has left open. */
+    private Fix toCompleteMembers() {
+        return policy.role() == Policy.Role.MEMBER && !facts.periodic().runs()
+                ? Fix.of(
+                        "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
+                        ToolCommand.START_PERIODIC_MODE)
+                : waitUnlessStuck("wait while a node joins or leaves");
+    }
+
+    /** The rules know whether this node waits for something that only an operator can do. */
+    private Fix waitUnlessStuck(String wait) {
+        if (policy.role() == Policy.Role.MEMBER) {
+            Decision next = Decider.decide(seen, policy);
+            if (next instanceof Decision.Refuse
+                    || (next instanceof Decision.Wait it && it.until() == Decision.Until.SAFE)) {
+                return next.fix()
+                        .after("waiting does not help, because " + next.reason().why() + ": ");
+            }
+            if (!next.fix().isEmpty()) {
+                return next.fix().after(wait + ". If this lasts: ");
+            }
+        }
+        return Fix.of(wait + ". To see the next step, run on a node", OwnCommand.PLAN);
+    }
+
     /** Gives the verdict a reason and a fix, if no other check does. */
     private void reportVoters(ClusterVerdict verdict) {
         boolean explained = !list.allHold() || verdict.level() == ClusterVerdict.Level.DOWN;
         if (verdict.fails() && !explained) {
-            list.fail(
-                    CheckName.CLUSTER,
-                    "not all members are healthy voters",
-                    Fix.of("wait while a node joins or leaves. To see the next step, run", OwnCommand.PLAN));
+            list.fail(CheckName.CLUSTER, "not all members are healthy voters", toCompleteMembers());
         } else if (verdict.level() == ClusterVerdict.Level.WARNING
                 && seen.group().desiredInstances() == 1) {
             list.add(Check.warning(
@@ -126,8 +165,9 @@ record EtcdChecks(Observation seen, Facts facts, Checklist list) {
 
     private void checkVersions() {
         List<String> versions = seen.etcdVersions();
+        // etcd 2 has no database that could be defragmented.
         versions.stream()
-                .filter(version -> !Defragmentation.isSafe(version))
+                .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !Defragmentation.isSafe(version))
                 .forEach(version -> list.fail(
                         CheckName.VERSIONS,
                         "etcd " + version

@@ -23,7 +23,11 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, Checklist li
                     group.name() + " has " + group.expected().size() + " of "
                             + Describe.count(group.desiredInstances(), "instance"),
                     Fix.of(
-                            "wait until AWS has launched the others. If it does not, see why",
+                            "wait until AWS has "
+                                    + (group.expected().size() < group.desiredInstances()
+                                            ? "launched the others"
+                                            : "terminated the extra ones")
+                                    + ". If it does not, see why",
                             ToolCommand.showActivities(group.name())));
         }
         facts.missingHooks()

@@ -16,6 +16,7 @@ import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -184,8 +185,7 @@ public final class Status implements RoundListener {
                 .ifPresent(text -> problems.add(new Problem(text, Fix.of("correct it"))));
         notice().filter(it -> it.kind() != Notice.Kind.WARM_POOL)
                 .map(it -> "this instance is terminating: " + it.detail())
-                .ifPresent(text ->
-                        problems.add(new Problem(text, Fix.of("wait for its replacement; it joins by itself"))));
+                .ifPresent(text -> problems.add(new Problem(text, GroupAdmission.FIX_IF_LEAVING)));
         return problems;
     }
 

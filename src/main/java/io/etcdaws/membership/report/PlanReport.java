@@ -23,6 +23,7 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
         text.add("decision: " + decision.summary());
         text.add("rule:     " + decision.reason().rule());
         text.add("reason:   " + decision.reason().why());
+        addBlock(text, "to fix:", decision.fix().lines());
         addBlock(text, "evidence:", decision.reason().evidence());
         if (decision instanceof WritePeersFile write) {
             try {

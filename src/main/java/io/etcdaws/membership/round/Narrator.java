@@ -85,7 +85,9 @@ final class Narrator {
                                 wait.waitingFor(),
                                 reason.why(),
                                 reason.rule(),
-                                wait.fix().isEmpty() ? "" : ". To fix: " + wait.fix());
+                                wait.fix().isEmpty()
+                                        ? ""
+                                        : (level == Level.WARN ? ". To fix: " : ". If this lasts: ") + wait.fix());
             }
         } else if (decided.progress() == Progress.NOTHING_TO_DO) {
             if (decision.isNew(decided.summary())) {

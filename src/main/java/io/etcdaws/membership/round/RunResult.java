@@ -63,8 +63,8 @@ public record RunResult(
         String still = last instanceof Wait wait ? "waiting for " + wait.waitingFor() : doing;
         return new RunResult(
                 ExitCode.TIMED_OUT,
-                after(timeout) + "still " + still + ". Last decision: " + reason.why() + " (rule " + reason.rule()
-                        + ")");
+                new Problem(after(timeout) + "still " + still + ". Last decision: " + reason.why(), last.fix())
+                        .withRemark("rule " + reason.rule()));
     }
 
     private static String after(Duration timeout) {

@@ -1,13 +1,13 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.advice.EtcdExit;
 import io.etcdaws.membership.rules.advice.MissingQuorum;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Condition.Kind;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
-import io.etcdaws.model.Examination;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -16,7 +16,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.Trial;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
@@ -98,7 +97,7 @@ public final class Conditions {
         checkTagRefused();
         checkTagReadable();
         checkEtcdHangs();
-        checkEtcdExits();
+        EtcdExit.in(observation).ifPresent(exit -> conditions.add(new Condition(Kind.ETCD_EXITS, exit)));
         if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
             // All members then count as not healthy.
             reportCorruption();
@@ -124,43 +123,6 @@ public final class Conditions {
                     "etcd on this node is running but does not answer",
                     Fix.of("if it does not recover within a minute, restart it", ToolCommand.RESTART_ETCD));
         }
-    }
-
-    private void checkEtcdExits() {
-        DataDirectory data = observation.dataDirectory();
-        Optional<String> error = data.examination().etcdError();
-        Optional<String> doubt = data.examination()
-                .trial()
-                .filter(trial -> trial.outcome() == Trial.Outcome.UNKNOWN)
-                .map(Trial::detail);
-        if (error.isEmpty() && doubt.isEmpty()) {
-            return;
-        }
-        // A removed member exits, too, and its node then joins again.
-        boolean removed = observation
-                .clusters()
-                .withQuorum()
-                .flatMap(view ->
-                        data.identity().filter(own -> view.find(own.member()).isEmpty()))
-                .isPresent();
-        boolean damaged = data.flaw()
-                .filter(flaw -> flaw.kind() != Examination.Flaw.Kind.SHORT_LOG)
-                .isPresent();
-        if (removed || damaged || observation.ownEtcd() instanceof Serving) {
-            return;
-        }
-        String finding = data.holdsData() && data.identity().isEmpty()
-                ? "Its write-ahead log names no member"
-                : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
-        add(
-                Kind.ETCD_EXITS,
-                "etcd on this node exits"
-                        + error.map(it -> " with the error \"" + it + "\"").orElse("")
-                        + (data.content() == DataDirectory.Content.EMPTY
-                                ? ""
-                                : ". " + finding + ", so its data is not touched"),
-                Fix.of("correct the cause that etcd's log shows", ToolCommand.LOG_OF_ETCD)
-                        .then("if it is the data, see \"A member has bad data\" in docs/runbooks.md"));
     }
 
     private void reportCorruption() {
@@ -269,7 +231,9 @@ public final class Conditions {
                                     "delete keys that are no longer needed, and then the history of all keys",
                                     ToolCommand.COMPACT)
                             .then(
-                                    "periodic mode then defragments the databases, and etcd accepts writes again. If all keys are needed, raise etcd's --quota-backend-bytes on all members"));
+                                    "periodic mode then defragments the databases, and etcd accepts writes again. If it does not, run",
+                                    OwnCommand.DEFRAG)
+                            .then("if all keys are needed, raise etcd's --quota-backend-bytes on all members"));
         }
     }
 
@@ -364,13 +328,10 @@ public final class Conditions {
                 .filter(tag -> tag.isReadable() && !tag.names(view.id()))
                 .ifPresent(tag -> {
                     String finding = Describe.tagDiffers(tag, view.id());
-                    observation
-                            .restoringNode()
+                    UnfinishedRestore.in(observation)
                             .ifPresentOrElse(
-                                    node -> add(
-                                            Kind.TAG_DIFFERS,
-                                            finding + ". A restore is under way on " + node,
-                                            MissingQuorum.toFinishRestoreOn(node)),
+                                    restore -> conditions.add(new Condition(
+                                            Kind.TAG_DIFFERS, restore.problem().after(finding + ", and "))),
                                     () -> add(Kind.TAG_DIFFERS, finding, Describe.toChangeTag(tag, view.id())));
                 });
     }

@@ -23,6 +23,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Transition;
@@ -241,6 +242,7 @@ public record Forming(Observation observation, Policy policy) {
     private Optional<Decision> waitForUnknownPeers() {
         List<String> rejecting = new ArrayList<>();
         List<String> unclear = new ArrayList<>();
+        List<Instance> unanswering = new ArrayList<>();
         for (Instance instance : observation.group().mayHoldData()) {
             PeerState state = instance.address()
                     .map(address -> observation.peers().getOrDefault(address, Silent.NOT_ASKED))
@@ -249,6 +251,7 @@ public record Forming(Observation observation, Policy policy) {
             boolean waitsForGivenUp = state instanceof PeerState.Forming forming
                     && policy.givesUp(forming.cluster().toString());
             if (!(state instanceof NotServing) && !waitsForGivenUp) {
+                unanswering.add(instance);
                 (state instanceof Rejected ? rejecting : unclear)
                         .add(Describe.instance(instance) + " " + state.describe());
             }
@@ -266,7 +269,10 @@ public record Forming(Observation observation, Policy policy) {
         evidence.addAll(unclear);
         Reason reason = RULE.because("a node that does not answer may have the cluster's data", evidence);
         if (rejecting.isEmpty()) {
-            return Optional.of(Wait.forOthers("a clear answer: " + String.join("; ", evidence), reason));
+            return Optional.of(Wait.forOthers(
+                    "a clear answer: " + String.join("; ", evidence),
+                    NodeFault.toBringBack(unanswering, observation),
+                    reason));
         }
         String fix =
                 "correct etcd.tls.*, etcd.client-scheme, etcd.client-http-port, etcd.username or etcd.api here, or etcd there";
@@ -311,6 +317,9 @@ public record Forming(Observation observation, Policy policy) {
                             + Describe.duration(WITHOUT_THE_MISSING);
             return Optional.of(Wait.forOthers(
                     "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
+                    Fix.of(
+                            "see why AWS launches no instance",
+                            ToolCommand.showActivities(observation.group().name())),
                     RULE.because(why, evidence)));
         }
         if (expected.stream().allMatch(instance -> instance.address().isPresent())) {

@@ -54,7 +54,12 @@ record OldData(Identity own, Observation observation, Policy policy) {
             Reason reason = reason(why + ". But it serves again, so its replacement cannot form");
             return Optional.of(Wait.untilSafe(waitingFor, fix, reason));
         }
-        return Optional.of(Wait.forOthers(waitingFor, reason(why)));
+        Fix fix = tag.get().forming()
+                ? Fix.NONE
+                : Fix.of(
+                        "start etcd on the nodes that have the data of that cluster. If there are none, restore it",
+                        OwnCommand.RESTORE_LATEST);
+        return Optional.of(Wait.forOthers(waitingFor, fix, reason(why)));
     }
 
     /** Whether the replacement is forming and may need the vote of this node. */

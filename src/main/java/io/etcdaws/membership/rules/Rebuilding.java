@@ -270,7 +270,7 @@ public final class Rebuilding {
     /** A node that could not join again does not leave. */
     private Optional<Problem> checkReturn(ClusterView view) {
         if (GroupAdmission.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
-            return Optional.of(new Problem("this instance is not in service", Fix.of("wait for its replacement")));
+            return Optional.of(new Problem("this instance is not in service", GroupAdmission.FIX_IF_LEAVING));
         }
         boolean onlyCluster =
                 ClusterFinder.clustersOfTheGroup(observation).stream().allMatch(view.id()::equals)

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.advice.MissingQuorum;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -73,11 +73,12 @@ public final class Restoring {
             return Optional.of(cancel(tag.get(), old, observation));
         }
         String cluster = tag.get().cluster();
+        Fix toFinish = new UnfinishedRestore(restore.get(), observation).fix();
         if (observation.isSelf(restore.get().on())) {
             String finished = "the restore on this node to finish";
-            Fix fix = MissingQuorum.toFinishRestoreOn(restore.get().on());
+
             Reason here = reason("a snapshot is being restored on this node as cluster " + cluster, observation);
-            return Optional.of(hold(finished, fix, here, observation, policy));
+            return Optional.of(hold(finished, toFinish, here, observation, policy));
         }
         Reason reason = reason(
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
@@ -137,9 +138,7 @@ public final class Restoring {
         InstanceId restores = tag.restore().orElseThrow().on();
         Optional<InstanceId> newer = newerDataOn(tag, observation);
         if (newer.isPresent()) {
-            Fix fix = observation.group().mayReturn(restores)
-                    ? MissingQuorum.toFinishRestoreOn(restores)
-                    : Fix.on(newer.get(), "restore the newer data", OwnCommand.RESTORE_LATEST);
+            Fix fix = new UnfinishedRestore(tag.restore().orElseThrow(), observation).fix();
             Reason reason = reason(
                     "the data on " + newer.get() + " is newer than the data that " + restores + " restores",
                     observation);
@@ -206,13 +205,17 @@ public final class Restoring {
             return Optional.empty(); // It has nothing left to do here.
         }
         String restored = "cluster " + tag.cluster() + " to serve";
-        if (observation.group().mayReturn(restore.on())) {
-            return Optional.of(Wait.forOthers(restored, reason));
-        }
-        Fix fix = Fix.of(
-                restore.on() + " is gone, so the restore cannot finish. Begin it again on this node",
-                OwnCommand.RESTORE_LATEST);
-        return Optional.of(Wait.untilSafe(restored, fix, reason));
+        UnfinishedRestore unfinished = new UnfinishedRestore(restore, observation);
+        return Optional.of(
+                unfinished.isAbandoned()
+                        ? Wait.untilSafe(
+                                "a new restore",
+                                unfinished.fix(),
+                                reason(
+                                        "the restore as cluster " + tag.cluster() + " cannot finish, because "
+                                                + unfinished.state(),
+                                        observation))
+                        : Wait.forOthers(restored, unfinished.fix(), reason));
     }
 
     private static Reason reason(String why, Observation observation) {

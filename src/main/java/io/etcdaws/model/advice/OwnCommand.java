@@ -1,5 +1,6 @@
 package io.etcdaws.model.advice;
 
+import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.List;
 
@@ -36,6 +37,15 @@ public final class OwnCommand {
 
     public static ShellCommand forceNewCluster(String lostCluster) {
         return own("--once --force-new-cluster", lostCluster);
+    }
+
+    public static ShellCommand restoreLatest(boolean replace) {
+        return replace ? own("snapshot restore latest --replace") : RESTORE_LATEST;
+    }
+
+    public static ShellCommand restoreRevision(long revision, ClusterId cluster, boolean replace) {
+        String moment = revision + "@" + cluster;
+        return own("snapshot restore latest --revision " + moment + (replace ? " --replace" : ""));
     }
 
     public static ShellCommand replaceWithFile(String file) {

@@ -71,6 +71,7 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
         JsonElement document = json.deepCopy();
         if (document instanceof JsonObject object && problem.isPresent()) {
             object.addProperty("error", problem.get().toString());
+            object.addProperty("cause", problem.get().text());
             object.add("advice", Json.tree(problem.get().fix().shown()));
             object.addProperty("exitCode", exitCode.code());
         }

@@ -304,7 +304,7 @@ class CheckupTest {
         Stream.of("a", "b", "c").forEach(node -> scene.peer(node, "not-serving"));
 
         assertEquals(
-                Set.of("nodes: let the restore finish.", "cluster: let the restore finish."),
+                Set.of("nodes: follow the fix for", "cluster: let the restore finish."),
                 failing(scene).stream()
                         .filter(it -> it.matches("(nodes|cluster):.*"))
                         .collect(Collectors.toSet()));
@@ -322,8 +322,8 @@ class CheckupTest {
         assertFails(
                 scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),
                 "nodes: nothing on that node:",
-                "nodes: start etcd there: systemctl",
-                "nodes: start etcd there: systemctl",
+                "nodes: follow the fix for",
+                "nodes: follow the fix for",
                 "cluster: bring back i-0000000b, i-0000000c:");
     }
 

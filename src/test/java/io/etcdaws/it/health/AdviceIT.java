@@ -11,11 +11,13 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.S3Server;
 import io.etcdaws.it.Spoiling;
+import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -171,6 +173,49 @@ class AdviceIT extends RecordingTest {
         Certificates.create(directory, group, "/O=node");
         restartEtcd(node);
         awaitStatus(node, "1 of 1 voter");
+    }
+
+    @Test
+    void aNewNodeNamesThePeerUrlThatItCannotReach() {
+        LabGroup group = groupOf(1).serving();
+        LabNode member = group.node(0);
+        String listed = member.peerUrl();
+        // The member list keeps the old port, so for others it is closed.
+        restartEtcd(member.listening("http", 2379, "http", 2390));
+        LabGroup.awaitHealthy(List.of(member));
+        group.cloud().setDesired(2);
+        LabNode newcomer = group.launch().knowingItsData();
+        newcomer.with(
+                "ETCD_AWS_ETCD_LOG_FILE",
+                newcomer.directory().resolve(NodeServices.ETCD_LOG).toString());
+        newcomer.decideAndStartEtcd();
+
+        String status = awaitStatus(newcomer, "cannot reach any other member: " + listed + "\n");
+        assertSays(status, "open port 2380");
+        assertLacks(status, "If it is the data", "start etcd there");
+        restartEtcd(member.listening("http", 2379, "http", 2380));
+        LabGroup.awaitHealthy(List.of(member));
+        newcomer.decideAndStartEtcd();
+        Awaitility.await("the new member")
+                .until(() -> LabGroup.members(member).size() == 2
+                        && newcomer.etcdctl("endpoint", "status").exitCode() == 0);
+    }
+
+    @Test
+    void aCertificateOfAnotherAuthorityIsReportedWithThatAuthorityAndTheFile() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode node = group.node(0);
+        Certificates.create(directory, group).protect(node);
+        group.serving();
+        Path other = Files.createDirectory(directory.resolve("other"));
+        Certificates.create(other, group);
+        String own = node.variable("ETCD_CURLOPTS");
+
+        node.with("ETCD_CURLOPTS", own.replace(directory + "/ca.pem", other + "/ca.pem"));
+        String status = awaitStatus(node, "from the authority 'CN=lab', which is not in " + other + "/ca.pem");
+        assertSays(status, "another authority of the same name");
+        assertLacks(status, "trust anchors", "snapshot restore");
+        awaitStatus(node.with("ETCD_CURLOPTS", own), "1 of 1 voter");
     }
 
     private static void restartEtcd(LabNode node) {

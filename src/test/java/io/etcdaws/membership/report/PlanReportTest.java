@@ -13,6 +13,8 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.config.Defaults;
@@ -40,6 +42,23 @@ final class PlanReportTest {
     }
 
     @Test
+    void showsTheFixWithItsCommandAloneOnALineAndInTheJson() {
+        Fix fix = Fix.of("restore it", OwnCommand.RESTORE_LATEST);
+        PlanReport plan = report(new Decision.Refuse(fix, new Reason(Rule.WAIT_FOR_QUORUM, "because", List.of())));
+
+        String text = plan.report().as(OutputFormat.TEXT);
+        assertTrue(text.contains("to fix:\n  restore it:\n    etcd-aws snapshot restore latest\n"), text);
+        JsonObject decision = plan.report().json().getAsJsonObject().getAsJsonObject("decision");
+        assertEquals(
+                "etcd-aws snapshot restore latest",
+                decision.getAsJsonArray("advice")
+                        .get(0)
+                        .getAsJsonObject()
+                        .get("command")
+                        .getAsString());
+    }
+
+    @Test
     void reportsTheClusterThatAPeerIsForming() {
         JsonObject peer =
                 json("me", "observation").getAsJsonArray("peers").get(0).getAsJsonObject();
@@ -60,11 +79,14 @@ final class PlanReportTest {
                 List.of(new InitialCluster.Entry(name, "http://10.0.0.1:2380")),
                 "token",
                 false);
+        return report(new Decision.WritePeersFile(content, new Reason(Rule.FORM_NEW_CLUSTER, "because", List.of())));
+    }
+
+    private static PlanReport report(Decision decision) {
         PeerState forming = new PeerState.Forming(Samples.CLUSTER, List.of(Samples.A, Samples.B));
         Observation observation = Samples.observation(
                 Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of(Samples.address(2), forming));
-        Decision decision =
-                new Decision.WritePeersFile(content, new Reason(Rule.FORM_NEW_CLUSTER, "because", List.of()));
+
         return new PlanReport(
                 decision,
                 observation,

@@ -157,7 +157,12 @@ class ConditionsTest {
                 .data("empty");
         Scene ofTwo = scene("a voter not-serving", "b voter no-quorum").data("empty");
 
-        has(Kind.NO_QUORUM, "its data directory is empty", "Otherwise bring back i-0000000c:", ofThree);
+        has(Kind.NO_QUORUM, "its data directory is empty", "Otherwise restore the cluster on a node", ofThree);
+        has(
+                Kind.NO_QUORUM,
+                "its data directory is empty",
+                "Otherwise bring back i-0000000c:",
+                ofThree.peer("c", "silent"));
         has(Kind.NO_QUORUM, "its data directory is empty", "on a node that still has its data (i-0000000b)", ofTwo);
     }
 
@@ -167,7 +172,7 @@ class ConditionsTest {
         has(Kind.NO_QUORUM, "1 of its 3 voters", "Terminate an instance only if it cannot come back", scene);
 
         scene.tag("restoring c2 on i-0000000a replaces c1");
-        has(Kind.NO_QUORUM, "a restore is under way on i-0000000a", "let the restore finish", scene);
+        has(Kind.NO_QUORUM, "a restore has not finished: it is running on i-0000000a", "let the restore finish", scene);
     }
 
     @Test
@@ -226,7 +231,11 @@ class ConditionsTest {
     @Test
     void nobodyIsAdvisedToReverseTheTagOfARestore() {
         Scene scene = scene(A, B, C).tag("replacing c2 on i-0000000b replaces c1");
-        has(Kind.TAG_DIFFERS, "A restore is under way on i-0000000b", "let the restore finish", scene);
+        has(
+                Kind.TAG_DIFFERS,
+                "a restore has not finished: it is running on i-0000000b",
+                "let the restore finish",
+                scene);
     }
 
     @Test

@@ -58,7 +58,7 @@ class JoiningTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # Its replacement will join instead.
-            once     | Terminating:Wait    | join-cluster    | refuse             | the replacement of this instance
+            once     | Terminating:Wait    | join-cluster    | refuse             | If the group needs a replacement
             # It is not in service yet, and may be stopped at any time.
             once     | Warmed:Running      | join-cluster    | wait for others    | leave the warm pool
             # Otherwise the launch hook would expire, and the group would abandon the instance.

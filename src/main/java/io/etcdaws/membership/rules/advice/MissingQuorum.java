@@ -8,6 +8,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
@@ -21,17 +22,13 @@ import java.util.stream.Stream;
 
 /** Says how a cluster without quorum gets one again. It advises a restore first only if no other step can help. */
 public record MissingQuorum(ClusterView view, Observation seen) {
-    public static Fix toFinishRestoreOn(InstanceId node) {
-        return Fix.of("let the restore finish. If it was interrupted, run the same command again on " + node);
-    }
 
     public Condition condition() {
         int voters = view.voters().size();
-        Optional<InstanceId> restoring = seen.restoringNode();
-        if (restoring.isPresent()) {
+        Optional<Problem> restore = UnfinishedRestore.in(seen).map(UnfinishedRestore::problem);
+        if (restore.isPresent()) {
             return condition(
-                    "has no quorum, and a restore is under way on " + restoring.get(),
-                    toFinishRestoreOn(restoring.get()));
+                    "has no quorum, and " + restore.get().text(), restore.get().fix());
         }
         if (voters == 0) {
             return condition(
@@ -54,15 +51,30 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         Optional<Member> emptied = Self.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
                 Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
-        Fix fix = voters - lost.size() < ClusterView.quorumOf(voters)
+        List<Member> awaited =
+                missing.stream().filter(voter -> !lost.contains(voter)).toList();
+        boolean isLost = voters - lost.size() < ClusterView.quorumOf(voters);
+        if (emptied.isEmpty()) {
+            return condition(finding, toBringBack(awaited, lost));
+        }
+        Fix fix = isLost
                 ? toRestoreWithout(lost)
-                : toBringBack(
-                        missing.stream().filter(voter -> !lost.contains(voter)).toList());
-        return emptied.isEmpty()
-                ? condition(finding, fix)
-                : condition(
-                        finding + ", and this node's member cannot vote, because its data directory is empty",
-                        fix.after("put this node's data back if you have moved it. Otherwise "));
+                : areStopped(awaited) ? toRestoreUnlessStarted(awaited, lost) : toBringBack(awaited, lost);
+        return condition(
+                finding + ", and this node's member cannot vote, because its data directory is empty",
+                fix.after("put this node's data back if you have moved it. Otherwise "));
+    }
+
+    /** No node can see whether such a member was stopped with its data, or has lost its data and waits for a quorum. */
+    private boolean areStopped(List<Member> members) {
+        return !members.isEmpty()
+                && members.stream().allMatch(it -> NodeFault.of(it, view, seen) == NodeFault.ETCD_STOPPED);
+    }
+
+    /** A node that has its data starts etcd by itself, so the others have probably lost theirs together with this one. */
+    private Fix toRestoreUnlessStarted(List<Member> stopped, List<Member> lost) {
+        return toRestoreWithout(Stream.concat(lost.stream(), stopped.stream()).toList())
+                .then("no restore is needed if you can start etcd with its data on " + names(stopped));
     }
 
     private boolean hasLostItsData(Member own) {
@@ -73,18 +85,23 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         return new Condition(Condition.Kind.NO_QUORUM, "cluster " + view.id() + " " + finding, fix);
     }
 
-    private Fix toBringBack(List<Member> missing) {
+    private Fix toBringBack(List<Member> missing, List<Member> lost) {
         if (missing.isEmpty()) {
             return Fix.of("check that the members can reach each other on their peer port");
         }
         Map<NodeFault, List<Member>> faults = missing.stream()
                 .collect(Collectors.groupingBy(
                         voter -> NodeFault.of(voter, view, seen), TreeMap::new, Collectors.toList()));
-        return faults.entrySet().stream()
+        Fix toReturn = faults.entrySet().stream()
                 .map(it -> it.getKey().toBringBack(it.getValue(), instancesOf(it.getValue())))
                 .reduce(Fix.NONE, Fix::then)
-                .then(NodeFault.LAST_RESORT)
-                .then("only if too few come back, restore the cluster", OwnCommand.RESTORE_LATEST);
+                .then(NodeFault.LAST_RESORT);
+        if (areStopped(missing)) {
+            return toReturn.then(toRestoreWithout(
+                            Stream.concat(lost.stream(), missing.stream()).toList())
+                    .after("etcd cannot start where the data directory is empty. If too few nodes have their data, "));
+        }
+        return toReturn.then("only if too few come back, restore the cluster", OwnCommand.RESTORE_LATEST);
     }
 
     private List<InstanceId> instancesOf(List<Member> members) {

@@ -23,6 +23,7 @@ public enum NodeFault {
     INSTANCE_STARTING,
     ETCD_STOPPED,
     ETCD_HELD_BACK,
+    ETCD_EXITS,
     ETCD_HANGS,
     UNREACHABLE,
     REJECTS,
@@ -60,11 +61,13 @@ public enum NodeFault {
         if (seen.ownEtcdHangs()) {
             return ETCD_HANGS;
         }
-        return this == ETCD_STOPPED
-                        && seen.dataDirectory().lacksGoodData()
-                        && !seen.clusters().serves()
-                ? ETCD_HELD_BACK
-                : this;
+        if (this != ETCD_STOPPED) {
+            return this;
+        }
+        if (seen.dataDirectory().lacksGoodData() && !seen.clusters().serves()) {
+            return ETCD_HELD_BACK;
+        }
+        return EtcdExit.in(seen).isPresent() ? ETCD_EXITS : this;
     }
 
     /** The names are those of the instances, or of their members. */
@@ -82,6 +85,7 @@ public enum NodeFault {
                         .then("if it waits or exits, read the logs", ToolCommand.BOTH_LOGS);
             case ETCD_HELD_BACK ->
                 Fix.of("etcd has no good data to start with here. See what this node waits for", OwnCommand.PLAN);
+            case ETCD_EXITS -> Fix.of("etcd exits here. Correct the cause that its log shows", ToolCommand.LOG_OF_ETCD);
             case ETCD_HANGS ->
                 Fix.of(
                         "etcd hangs there. If it does not recover within a minute, restart it",

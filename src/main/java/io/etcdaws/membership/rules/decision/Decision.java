@@ -274,6 +274,11 @@ public sealed interface Decision {
             return new Wait(waitingFor, Until.OTHERS_ACT, Fix.NONE, reason);
         }
 
+        /** With what an operator can do if the others never act. */
+        public static Wait forOthers(String waitingFor, Fix fix, Reason reason) {
+            return new Wait(waitingFor, Until.OTHERS_ACT, fix, reason);
+        }
+
         public static Wait forTime(String waitingFor, Reason reason) {
             return new Wait(waitingFor, Until.TIME_PASSES, Fix.NONE, reason);
         }

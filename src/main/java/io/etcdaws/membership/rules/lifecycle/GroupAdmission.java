@@ -7,6 +7,7 @@ import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
@@ -15,6 +16,10 @@ import java.util.Optional;
 
 /** Whether the group allows this node to become a member. */
 public final class GroupAdmission {
+    /** After a scale-in, no replacement comes. */
+    public static final Fix FIX_IF_LEAVING = Fix.of(
+            "nothing on this instance. If the group needs a replacement, AWS launches it, and it joins by itself");
+
     private GroupAdmission() {}
 
     /** Empty if it does. */
@@ -48,6 +53,6 @@ public final class GroupAdmission {
     }
 
     private static Refuse refusal(Reason reason) {
-        return new Refuse("wait for the replacement of this instance; it joins by itself", reason);
+        return new Refuse(FIX_IF_LEAVING, reason);
     }
 }

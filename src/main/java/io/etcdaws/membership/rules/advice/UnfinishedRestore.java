@@ -1,0 +1,89 @@
+package io.etcdaws.membership.rules.advice;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterTag.PendingRestore;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A restore that the group's tag announces, and whose cluster does not serve yet. No node can see whether its process still runs. The
+ * advice names only the data that the operator has asked for, because the latest data may contain the mistake that the restore undoes.
+ */
+public record UnfinishedRestore(PendingRestore restore, Observation seen) {
+    public static Optional<UnfinishedRestore> in(Observation seen) {
+        return seen.tag()
+                .filter(tag -> seen.clusters().serving().filter(tag::names).isEmpty())
+                .flatMap(ClusterTag::restore)
+                .map(restore -> new UnfinishedRestore(restore, seen));
+    }
+
+    /** Whether its instance is gone, so that it can never finish. */
+    public boolean isAbandoned() {
+        return !seen.group().mayReturn(restore.on());
+    }
+
+    /** Such as "it is running on i-0123, or was interrupted". */
+    public String state() {
+        if (isAbandoned()) {
+            return "its instance " + restore.on() + " is gone";
+        }
+        return isSwitchedOff()
+                ? "its instance " + restore.on() + " is stopped"
+                : "it is running on " + restore.on() + ", or was interrupted";
+    }
+
+    public Problem problem() {
+        return new Problem("a restore has not finished: " + state(), fix());
+    }
+
+    public Fix fix() {
+        if (isAbandoned()) {
+            return restore.limit()
+                    .flatMap(RevisionLimit::exceededOn)
+                    .filter(seen.group()::mayReturn)
+                    .map(newer -> Fix.on(newer, "restore the newer data of that node", OwnCommand.RESTORE_LATEST))
+                    .orElseGet(this::toBeginElsewhere);
+        }
+        InstanceId on = restore.on();
+        return isSwitchedOff()
+                ? Fix.of("start the instance", ToolCommand.startInstances(List.of(on)))
+                        .then(toRepeat("then "))
+                : toRepeat("let the restore finish. If it was interrupted, ");
+    }
+
+    private Fix toRepeat(String when) {
+        return command()
+                .map(it -> Fix.on(restore.on(), when + "repeat it", it))
+                .orElseGet(() -> Fix.of(when + "run the same command again on " + restore.on()));
+    }
+
+    private Fix toBeginElsewhere() {
+        return command()
+                .map(it -> Fix.of("begin the restore again, on one node only", it))
+                .orElseGet(() -> Fix.of("run the command of that restore again, on one node only. The tag does not name"
+                        + " its data, and the latest data may contain what the restore was meant to undo"));
+    }
+
+    private Optional<ShellCommand> command() {
+        return restore.wanted()
+                .map(wanted -> wanted.revision()
+                        .map(it -> OwnCommand.restoreRevision(it.number(), it.cluster(), restore.replace()))
+                        .orElseGet(() -> OwnCommand.restoreLatest(restore.replace())));
+    }
+
+    private boolean isSwitchedOff() {
+        return seen.group()
+                .find(restore.on())
+                .filter(it -> it.state() == InstanceState.STOPPED || it.state() == InstanceState.STOPPING)
+                .isPresent();
+    }
+}

@@ -1,0 +1,222 @@
+package io.etcdaws.health.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.CheckName;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No check says to wait for what will never happen, and none advises worse data than there is. */
+class StuckClusterTest {
+    private PeriodicState periodic = PeriodicState.running(Optional.empty());
+    private double diskFree = 0.5;
+
+    private List<Problem> problems(Observation seen, Scene scene, CheckName... names) {
+        Checkup.Facts facts = new Checkup.Facts(
+                Scene.NOW,
+                Optional.empty(),
+                Optional.of(Map.of()),
+                Optional.empty(),
+                Map.of(),
+                OptionalDouble.of(diskFree),
+                OptionalDouble.of(0),
+                OptionalLong.empty(),
+                Map.of(),
+                Checkup.Stored.unread(Backups.NOT_CONFIGURED, Optional.empty()),
+                periodic);
+        return Check.problemsIn(Checkup.of(seen, scene.policy(), facts).stream()
+                .filter(it -> Set.of(names).contains(it.name()))
+                .toList());
+    }
+
+    private Fix fix(Scene scene, CheckName... names) {
+        return problems(scene.observation(), scene, names).stream()
+                .map(Problem::fix)
+                .reduce(Fix.NONE, Fix::then);
+    }
+
+    private static List<String> lines(Fix fix) {
+        return fix.commands().stream().map(ShellCommand::line).toList();
+    }
+
+    private static Scene stopped(String... nodes) {
+        return Scene.of("a").data("empty").nodes(nodes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replacing | data:c1:56  | etcd-aws snapshot restore latest --revision 56@c1 --replace
+            restoring | data:c1:56  | etcd-aws snapshot restore latest --revision 56@c1
+            restoring | data:latest | etcd-aws snapshot restore latest
+            replacing | ''          |
+            restoring | ''          |
+            """)
+    void anUnfinishedRestoreIsAdvisedWithItsOwnDataOrWithoutACommand(String state, String wanted, String command) {
+        List<String> expected = command == null ? List.of() : List.of(command);
+        for (String on : List.of("i-0000000a", "i-0000000b", "i-0000000f")) {
+            Scene scene = stopped("a not-serving", "b not-serving")
+                    .tag(state + " c2 on " + on + " fenced i-0000000a replaces c1 " + wanted);
+
+            assertEquals(
+                    "Restore not finished: "
+                            + (on.endsWith("f")
+                                    ? "its instance " + on + " is gone"
+                                    : "it is running on " + on + ", or was interrupted"),
+                    ClusterVerdict.of(scene.observation()).text());
+            Fix fix = fix(scene, CheckName.NODES, CheckName.CLUSTER);
+            assertEquals(expected, lines(fix));
+            assertEquals(on.endsWith("f"), !fix.toString().contains("let the restore finish"), fix::toString);
+            assertEquals(expected, lines(scene.decide().fix()));
+        }
+    }
+
+    @Test
+    void theStoppedInstanceOfARestoreIsStartedFirst() {
+        Scene scene = stopped("a not-serving", "b silent, InService stopped")
+                .tag("restoring c2 on i-0000000b replaces c1 data:latest");
+
+        assertEquals(
+                List.of("aws ec2 start-instances --instance-ids i-0000000b", "etcd-aws snapshot restore latest"),
+                lines(fix(scene, CheckName.CLUSTER)));
+    }
+
+    @Test
+    void aNodeWithAnEmptyDiskAdvisesOnlyTheRestoreIfTheOtherMissingVoterIsStopped() {
+        Scene scene = Scene.running("b", "a voter no-quorum", "b voter not-serving", "c voter not-serving")
+                .data("empty");
+
+        Fix fix = fix(scene, CheckName.NODES, CheckName.CLUSTER);
+        assertEquals(List.of(OwnCommand.RESTORE_LATEST), fix.commands());
+        assertTrue(fix.toString().contains("still has its data (i-0000000a)"), fix::toString);
+    }
+
+    @Test
+    void newInstancesAreNotToldToStartEtcdWhileTheQuorumIsLost() {
+        String gone = " voter silent, terminated outside 0s 1";
+        Scene scene = Scene.running("a", "a voter no-quorum", "b" + gone, "c" + gone, "d not-serving", "e not-serving")
+                .data("member 1 of c1");
+
+        assertEquals(
+                List.of(OwnCommand.RESTORE_LATEST),
+                fix(scene, CheckName.NODES, CheckName.CLUSTER).commands());
+    }
+
+    @Test
+    void aLostClusterIsRestoredBeforeItIsGivenUp() {
+        Scene scene = stopped("a not-serving", "b not-serving").tag("c1");
+
+        assertEquals(
+                List.of(OwnCommand.RESTORE_LATEST, OwnCommand.forceNewCluster("c1")),
+                scene.decide().fix().commands());
+    }
+
+    @Test
+    void replacedDataThatWaitsForALostClusterAdvisesItsRestore() {
+        Scene scene =
+                stopped("a not-serving", "b not-serving").data("member 1 of c1").tag("c2 replaces c1");
+
+        assertEquals(List.of(OwnCommand.RESTORE_LATEST), scene.decide().fix().commands());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            b not-serving                   | 2 | wait while the nodes form a cluster. To see the next step
+            b not-serving                   | 0 | give the group instances
+            b not-serving                   | 5 | wait while the nodes form a cluster. If this lasts: see why AWS launches no
+            b silent, InService stopped     | 2 | wait while the nodes form a cluster. If this lasts: bring back i-0000000b: start the
+            b not-serving, Terminating:Wait | 1 | waiting does not help, because an instance that is leaving
+            """)
+    void aGroupIsOnlyToldToWaitForItsFirstClusterIfOneCanForm(String other, int desired, String beginning) {
+        Fix fix = fix(
+                stopped("a not-serving", "c not-serving", other).desired(desired == 2 ? 3 : desired),
+                CheckName.CLUSTER);
+
+        assertTrue(fix.toString().startsWith(beginning), fix::toString);
+    }
+
+    @Test
+    void withoutPeriodicModeNobodyWaitsForAPromotion() {
+        Scene scene = Scene.running(
+                        "a",
+                        "a leader, InService running zone=a",
+                        "b voter, InService running zone=b",
+                        "c learner, InService running zone=c")
+                .data("member 1 of c1");
+        assertTrue(fix(scene, CheckName.CLUSTER).toString().startsWith("wait while a node joins"));
+
+        periodic = PeriodicState.NOT_USED;
+        assertEquals(
+                List.of(ToolCommand.START_PERIODIC_MODE),
+                fix(scene, CheckName.CLUSTER).commands());
+    }
+
+    @Test
+    void aGroupWithTooManyInstancesWaitsForNoLaunch() {
+        Fix fix = fix(Scene.running("a", "a leader", "b voter", "c voter").desired(2), CheckName.GROUP);
+
+        assertTrue(fix.toString().startsWith("wait until AWS has terminated"), fix::toString);
+    }
+
+    @Test
+    void dataThatWasSetAsideIsKeptUntilAClusterServes() {
+        diskFree = 0.01;
+
+        assertTrue(
+                fix(Scene.running("a", "a leader"), CheckName.DISK).toString().contains("delete member.old-*"));
+        assertFalse(fix(stopped("a not-serving"), CheckName.DISK).toString().contains("member.old"));
+    }
+
+    @Test
+    void aNewNodeNamesThePeerUrlsThatItCannotReach() {
+        Scene scene =
+                Scene.running("c", "a leader", "b voter", "c voter not-serving").data("empty");
+        String error =
+                "discovery failed: cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs";
+        Observation seen = scene.observation()
+                .with(new Examination(
+                        Optional.empty(),
+                        Optional.of(error),
+                        0,
+                        0,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty()));
+
+        String said = problems(seen, scene, CheckName.CLUSTER, CheckName.NODES).toString();
+        assertTrue(
+                said.contains(
+                        "cannot reach any other member: http://10.0.0.1:2380, http://10.0.0.2:2380. To fix: open port 2380"),
+                said);
+        assertFalse(said.contains("start etcd") || said.contains("the data"), said);
+    }
+
+    @Test
+    void etcd2IsNotAccusedOfABadDefragmentationAndIsNotCompared() {
+        Scene scene = Scene.running("a", "a leader version 2.3.8", "b voter version 2.3.8");
+
+        assertEquals(Fix.NONE, fix(scene, CheckName.VERSIONS, CheckName.NODES));
+        assertFalse(DataComparison.isPossible(scene.observation()));
+        assertTrue(DataComparison.isPossible(
+                Scene.running("a", "a leader", "b voter").observation()));
+    }
+}
