@@ -84,7 +84,7 @@ final class EtcdUpgrade {
         if (restart == Restart.FOR_VERSION) {
             Programs.Result saved = commands.saveSnapshot();
             if (!saved.succeeded()) {
-                throw notUpgraded(OwnCommands.lastLine(saved));
+                throw notUpgraded(OwnCommands.lastMessage(saved));
             }
             back.cannotUndo("the new snapshot");
         }
@@ -103,7 +103,7 @@ final class EtcdUpgrade {
             back.unless(Optional::empty);
             back.afterwards(() -> startOld(oldVersion, back));
         }
-        throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : OwnCommands.lastLine(result));
+        throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : OwnCommands.lastMessage(result));
     }
 
     private CommandFailed notUpgraded(String reason) {

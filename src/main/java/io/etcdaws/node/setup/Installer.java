@@ -192,7 +192,7 @@ final class Installer {
         Programs.Result result =
                 new OwnCommands(host, options).run(List.of("snapshot", "bootstrap", "--timeout", "1h"));
         if (!result.succeeded()) {
-            throw Host.failure("the group cannot begin with its backup: " + OwnCommands.lastLine(result));
+            throw Host.failure("the group cannot begin with its backup: " + OwnCommands.lastMessage(result));
         }
     }
 

@@ -25,8 +25,12 @@ record OwnCommands(Host host, SetupOptions options) {
         return host.programs().show(command, line -> host.errors().println(SetupRun.aboutOneStep(line)));
     }
 
-    static String lastLine(Result result) {
-        return result.output().strip().lines().reduce("", (earlier, later) -> later);
+    /** The log indents the further lines of a message, such as an advised command. */
+    static String lastMessage(Result result) {
+        return result.output()
+                .strip()
+                .lines()
+                .reduce("", (earlier, line) -> line.startsWith(" ") ? earlier + "\n" + line : line);
     }
 
     /** To the snapshot location, or else to the data directory. */

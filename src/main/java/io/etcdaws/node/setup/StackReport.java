@@ -43,7 +43,7 @@ record StackReport(Host host, SetupOptions options) {
             // Until the stack has the signal, it replaces no other node.
             Programs.Result saved = new OwnCommands(host, options).saveSnapshot("--if-upgrading");
             if (!saved.succeeded()) {
-                throw Host.failure("an upgrade needs a snapshot: " + OwnCommands.lastLine(saved));
+                throw Host.failure("an upgrade needs a snapshot: " + OwnCommands.lastMessage(saved));
             }
         }
         signal(true);
@@ -77,8 +77,11 @@ record StackReport(Host host, SetupOptions options) {
     }
 
     private String lastLineOf(String program) throws IOException {
-        String line =
-                OwnCommands.lastLine(host.programs().run("journalctl", "-q", "-t", program, "-n", "1", "-o", "cat"));
+        String line = OwnCommands.lastMessage(
+                        host.programs().run("journalctl", "-q", "-t", program, "-n", "20", "-o", "cat"))
+                .lines()
+                .findFirst()
+                .orElse("");
         return cut(line, LONGEST_QUOTE);
     }
 

@@ -66,7 +66,10 @@ class SetupUpgradeTest {
     private void restartEnds(int exitCode, long process) {
         host.on(RESTART, command -> {
             runs(process);
-            return new Result(exitCode, "", exitCode == 0 ? "" : "etcd is not healthy");
+            return new Result(
+                    exitCode,
+                    "",
+                    exitCode == 0 ? "" : "etcd is not healthy. To fix: read its log:\n      journalctl -u etcd");
         });
     }
 
