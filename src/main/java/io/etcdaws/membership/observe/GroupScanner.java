@@ -8,6 +8,7 @@ import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsSettings;
+import io.etcdaws.platform.aws.Backoff;
 import io.etcdaws.platform.aws.GroupSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,8 +26,10 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Reads the group and looks up instances, with retries. Equal scans share one call. A light scan needs only one call
@@ -51,7 +54,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         LIGHT,
         /** The group without its instances, asked for only once: for a node that can start without an answer. */
         BRIEF,
-        /** The same with retries: for a node that should not start without the group's tag. */
+        /** The group without its instances, with retries: for a node that should not start without the group's tag. */
         TAG
     }
 
@@ -101,56 +104,98 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         }
     }
 
-    /** A call or a pause has ended. The next step runs on this actor's thread. */
-    private record Then(Runnable action) implements Command {}
+    private record ScanAnswered(Request request, Optional<Scanned> scanned) implements Command {}
+
+    private record ScanAttemptFailed(Request request, int attempt, Throwable failure) implements Command {}
+
+    private record ScanDue(Request request, int attempt) implements Command {}
+
+    private record LookUpAnswered(LookUp request, GroupSource.Instances found) implements Command {}
+
+    private record LookUpAttemptFailed(LookUp request, int attempt, Throwable failure) implements Command {}
+
+    private record LookUpDue(LookUp request, int attempt) implements Command {}
 
     private record Request(Node node, Depth depth) {}
 
     private record Cached(ScanReply reply, Instant at) {}
 
+    private final TimerScheduler<Command> timers;
     private final GroupSource source;
+    private final AwsSettings settings;
     private final Duration maxAge;
     private final InstantSource clock;
-    private final Retrier<Command> retrier;
+    private final RandomGenerator random;
     private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
     private final Map<Node, Cached> last = new HashMap<>();
     private final Map<Node, Cached> lastFull = new HashMap<>();
 
-    private GroupScanner(GroupSource source, Duration maxAge, InstantSource clock, Retrier<Command> retrier) {
-        super(retrier.context());
+    private GroupScanner(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            GroupSource source,
+            AwsSettings settings,
+            Duration maxAge,
+            InstantSource clock,
+            RandomGenerator random) {
+        super(context);
+        this.timers = timers;
         this.source = source;
+        this.settings = settings;
         this.maxAge = maxAge;
         this.clock = clock;
-        this.retrier = retrier;
+        this.random = random;
     }
 
     /** The scanner repeats an answer of AWS that is younger than {@code maxAge}. */
     public static Behavior<Command> create(
             GroupSource source, AwsSettings settings, Duration maxAge, InstantSource clock, RandomGenerator random) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers ->
-                new GroupScanner(source, maxAge, clock, new Retrier<>(context, timers, Then::new, settings, random))));
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new GroupScanner(context, timers, source, settings, maxAge, clock, random)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Scan.class, this::onScan)
-                .onMessage(LookUp.class, this::onLookUp)
-                .onMessage(Then.class, this::onThen)
+                .onMessage(ScanAnswered.class, this::onScanAnswered)
+                .onMessage(ScanAttemptFailed.class, this::onScanAttemptFailed)
+                .onMessage(ScanDue.class, due -> scan(due.request(), due.attempt()))
+                .onMessage(LookUp.class, request -> lookUp(request, 1))
+                .onMessage(LookUpAnswered.class, this::onLookUpAnswered)
+                .onMessage(LookUpAttemptFailed.class, this::onLookUpAttemptFailed)
+                .onMessage(LookUpDue.class, due -> lookUp(due.request(), due.attempt()))
                 .build();
     }
 
-    private Behavior<Command> onThen(Then then) {
-        then.action().run();
+    private Behavior<Command> lookUp(LookUp request, int attempt) {
+        getContext()
+                .pipeToSelf(
+                        source.lookUp(request.node(), request.ids(), request.addresses()),
+                        (found, failure) -> failure == null
+                                ? new LookUpAnswered(request, found)
+                                : new LookUpAttemptFailed(request, attempt, failure));
         return this;
     }
 
-    private Behavior<Command> onLookUp(LookUp lookUp) {
-        retrier.call(
-                () -> source.lookUp(lookUp.node(), lookUp.ids(), lookUp.addresses()),
-                found -> lookUp.replyTo().tell(new LookedUp(found, clock.instant())),
-                failure -> lookUp.replyTo().tell(new LookUpFailed(failure)));
+    private Behavior<Command> onLookUpAnswered(LookUpAnswered answered) {
+        answered.request().replyTo().tell(new LookedUp(answered.found(), clock.instant()));
         return this;
+    }
+
+    private Behavior<Command> onLookUpAttemptFailed(LookUpAttemptFailed failed) {
+        AwsFailure failure = AwsFailure.unwrap(failed.failure());
+        if (!retries(failed.attempt(), failure, new LookUpDue(failed.request(), failed.attempt() + 1))) {
+            failed.request().replyTo().tell(new LookUpFailed(failure));
+        }
+        return this;
+    }
+
+    /** Schedules the next attempt, if one may help. */
+    private boolean retries(int failures, AwsFailure last, Command due) {
+        Optional<Duration> pause = Backoff.beforeRetry(settings, failures, last, random);
+        pause.ifPresent(it -> timers.startSingleTimer(due, it));
+        return pause.isPresent();
     }
 
     private Behavior<Command> onScan(Scan scan) {
@@ -174,14 +219,19 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     private void enqueue(Request request, ActorRef<ScanReply> replyTo) {
         List<ActorRef<ScanReply>> askers = waiting.computeIfAbsent(request, it -> new ArrayList<>());
         askers.add(replyTo);
-        if (askers.size() > 1) {
-            return;
+        if (askers.size() == 1) {
+            scan(request, 1);
         }
-        if (request.depth() == Depth.BRIEF) {
-            retrier.callOnce(() -> read(request), scan -> onAnswer(request, scan), why -> onFailure(request, why));
-        } else {
-            retrier.call(() -> read(request), scan -> onAnswer(request, scan), why -> onFailure(request, why));
-        }
+    }
+
+    private Behavior<Command> scan(Request request, int attempt) {
+        getContext()
+                .pipeToSelf(
+                        read(request),
+                        (scanned, failure) -> failure == null
+                                ? new ScanAnswered(request, scanned)
+                                : new ScanAttemptFailed(request, attempt, failure));
+        return this;
     }
 
     /** Empty if a full scan is needed. A light scan builds on the last full one, however old. */
@@ -200,20 +250,29 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         return call.thenApply(found -> found.map(group -> new Scanned(group, askedAt)));
     }
 
-    private void onAnswer(Request request, Optional<Scanned> scanned) {
-        if (scanned.isPresent()) {
-            cache(request, scanned.get());
-            dequeue(request).forEach(replyTo -> replyTo.tell(scanned.get()));
+    private Behavior<Command> onScanAnswered(ScanAnswered answered) {
+        Request request = answered.request();
+        if (answered.scanned().isPresent()) {
+            cache(request, answered.scanned().get());
+            dequeue(request).forEach(replyTo -> replyTo.tell(answered.scanned().get()));
         } else {
             dequeue(request).forEach(replyTo -> enqueue(new Request(request.node(), Depth.FULL), replyTo));
         }
+        return this;
     }
 
-    private void onFailure(Request request, AwsFailure failure) {
+    private Behavior<Command> onScanAttemptFailed(ScanAttemptFailed failed) {
+        Request request = failed.request();
+        AwsFailure failure = AwsFailure.unwrap(failed.failure());
+        if (request.depth() != Depth.BRIEF
+                && retries(failed.attempt(), failure, new ScanDue(request, failed.attempt() + 1))) {
+            return this;
+        }
         if (failure.kind().isAboutGroup()) {
             cache(request, new ScanFailed(failure));
         }
         dequeue(request).forEach(replyTo -> replyTo.tell(new ScanFailed(failure)));
+        return this;
     }
 
     private List<ActorRef<ScanReply>> dequeue(Request request) {
