@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -71,9 +73,11 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         this.timeout = timeout;
     }
 
+    /** The prober is restarted if it crashes, so that one peer's answers cannot end a run. */
     public static Behavior<Command> create(EtcdClient etcd, Endpoint peer, Duration timeout) {
-        return Behaviors.setup(
+        Behavior<Command> prober = Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new PeerProber(context, timers, etcd, peer, timeout)));
+        return Behaviors.supervise(prober).onFailure(SupervisorStrategy.restart());
     }
 
     @Override
@@ -83,6 +87,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                 .onMessage(Answered.class, answered -> end(answered.probe(), answered.state()))
                 .onMessage(Failed.class, this::onFailed)
                 .onMessage(DeadlinePassed.class, this::onDeadlinePassed)
+                .onSignal(PreRestart.class, this::onPreRestart)
                 .build();
     }
 
@@ -116,12 +121,18 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         return end(deadline.probe(), new Silent("no answer within " + timeout.toMillis() + " ms"));
     }
 
+    private Behavior<Command> onPreRestart(PreRestart signal) {
+        log.error("the prober of {} has crashed, and is restarted", peer);
+        running.ifPresent(probe -> end(probe, new Silent("unexpected error: its prober has crashed")));
+        return this;
+    }
+
     /** Drops a late answer: it is neither reported nor remembered. */
     private Behavior<Command> end(Probe probe, PeerState state) {
         if (running.equals(Optional.of(probe))) {
+            last = Optional.of(state);
             running = Optional.empty();
             timers.cancel(DeadlinePassed.class);
-            last = Optional.of(state);
             probe.replyTo().tell(new Result(probe.id(), peer, state));
         }
         return this;

@@ -146,4 +146,13 @@ class PeerProberTest {
 
         assertEquals(Optional.empty(), probe(4, Depth.STATUS).question());
     }
+
+    @Test
+    void aProberThatCrashesReportsSilenceAndIsRestarted() {
+        probe(1, Depth.FULL).answer().complete(null);
+        expectOnly(1, new Silent("unexpected error: its prober has crashed"));
+
+        probe(2, Depth.FULL).answer().complete(SERVING);
+        expectOnly(2, SERVING);
+    }
 }
