@@ -107,6 +107,15 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
                         .isPresent();
     }
 
+    /**
+     * Whether this node stops its etcd now, between two snapshots. Only one-shot mode can keep etcd's unit from starting it again.
+     *
+     * @param latest the last observation, because a shutdown can be called off during the first snapshot
+     */
+    public static boolean mayStopEtcd(Observation latest, Examination examination) {
+        return endsEtcd(latest) && examination.startedByOnce();
+    }
+
     /** Beside a quorum, its voters save the data of an etcd that has failed. */
     private boolean isReadFromDisk(Observation seen) {
         return endsEtcd(seen)

@@ -194,6 +194,11 @@ public final class AwsFailure extends RuntimeException {
         return kind;
     }
 
+    /** Whether AWS says that no group lists this instance. That answer may be outdated. */
+    public boolean isUnlisted() {
+        return kind == Kind.NOT_IN_GROUP || kind == Kind.NOT_FOUND;
+    }
+
     public boolean retryable() {
         return retryable;
     }
