@@ -18,26 +18,15 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that each actor handles every message of its protocol. The compiler cannot check a table of handlers. */
 class ProtocolsTest {
-    private static final Pattern HANDLER = Pattern.compile("\\.onMessage(?:Equals)?\\((\\w+)\\.class,");
+    private static final Pattern HANDLER = Pattern.compile("\\.onMessage(?:Equals)?\\(\\s*(\\w+)\\.class,");
 
-    private static final Pattern ACTOR = Pattern.compile("extends\\s+AbstractBehavior<");
+    private static final Pattern ACTOR = Pattern.compile("sealed interface Command\\b");
     private static final Path SOURCES = Path.of("src/main/java");
-
-    /** The one group of messages that has a table of its own. */
-    private static final String OUTCOMES = "io.etcdaws.membership.round.ActionEnded";
-
-    @Test
-    void theEnactorHandlesTheOutcomeOfEveryAction() throws IOException, ClassNotFoundException {
-        String source = Files.readString(SOURCES.resolve("io/etcdaws/membership/round/Enactor.java"));
-        Stream<String> handled = HANDLER.matcher(source).results().map(handler -> handler.group(1));
-
-        assertEquals(messagesOf(Class.forName(OUTCOMES)), handled.collect(Collectors.toSet()));
-    }
 
     @Test
     void everyPermittedMessageHasAHandler() throws IOException, ClassNotFoundException {
         List<Path> actors = actors();
-        assertTrue(actors.size() >= 7, () -> "only " + actors);
+        assertTrue(actors.size() >= 18, () -> "only " + actors);
         for (Path file : actors) {
             String source = Files.readString(file);
             Class<?> actor = Class.forName(
@@ -71,7 +60,7 @@ class ProtocolsTest {
         assertTrue(protocol.isSealed(), "a protocol is sealed");
         Set<String> messages = new TreeSet<>();
         for (Class<?> message : protocol.getPermittedSubclasses()) {
-            assertTrue(!message.isSealed() || message.getName().equals(OUTCOMES), "a protocol is flat");
+            assertTrue(!message.isSealed(), "a protocol is flat");
             messages.add(message.getSimpleName());
         }
         return messages;

@@ -10,15 +10,22 @@ import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.round.LastSnapshots;
-import io.etcdaws.membership.round.Observer;
+import io.etcdaws.membership.round.Environment;
+import io.etcdaws.membership.round.Inquirer;
+import io.etcdaws.membership.round.LocalFiles;
+import io.etcdaws.membership.round.Parts;
+import io.etcdaws.membership.round.Parts.Actuators;
+import io.etcdaws.membership.round.Parts.SnapshotSaver;
+import io.etcdaws.membership.round.Parts.Sources;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.Agreement;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -34,14 +41,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors of a run from the settings. */
@@ -51,7 +57,7 @@ public record Assembly(
         Function<ActorSystem<?>, HttpEtcdClient> client,
         RoundListener rounds,
         OpenConditions conditions,
-        Optional<LastSnapshots.Saver> lastSnapshots,
+        Optional<SnapshotSaver> lastSnapshots,
         Supplier<Agreement> agreement,
         CallListener awsCalls,
         Consumer<Credentials> credentialsRead) {
@@ -80,87 +86,93 @@ public record Assembly(
     }
 
     /**
-     * How a reconciler observes.
+     * How a run or a command observes.
      *
      * @param patience how many probe timeouts a peer has to answer
      * @param scanMaxAge how long an answer of AWS is reused
      */
     record Observing(InstanceMetadata metadata, AwsGroupSource group, int patience, Duration scanMaxAge) {}
 
-    public Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> result) {
-        return reconciler(result, system -> {
+    /** The cluster is the one that this process has seen before a reload. */
+    public Behavior<Reconciler.Command> reconciler(
+            Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
+        return reportingFailure(result, system -> {
             AwsSettings aws = settings.aws();
             InstanceMetadata metadata = ImdsClient.create(system, aws);
             AwsGroupSource group = AwsGroupSource.create(system, aws, awsCalls);
             // A reload starts another reconciler.
             result.minimalCompletionStage().whenComplete((outcome, failure) -> group.close());
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
-            return new Observing(metadata, group, patience, aws.scanMaxAge());
+            HttpEtcdClient etcd = client.apply(system);
+            PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
+            Parts parts = new Parts(
+                    environment(system, etcd, peersFile),
+                    sources(new Observing(metadata, group, patience, aws.scanMaxAge()), etcd),
+                    actuators(group.actions(), etcd, peersFile),
+                    Assembly::jittered,
+                    conditions,
+                    rounds);
+            return Reconciler.create(parts, seenEarlier, result);
         });
     }
 
-    Behavior<Reconciler.Command> reconciler(
-            CompletableFuture<RunResult> result, Function<ActorSystem<?>, Observing> observing) {
+    Behavior<Inquirer.Command> inquirer(Observing observing, CompletableFuture<RunResult> failure) {
+        return reportingFailure(failure, system -> {
+            HttpEtcdClient etcd = client.apply(system);
+            Environment environment = environment(
+                    system, etcd, FilesystemPeersFile.at(settings.peersFile().path()));
+            return Inquirer.create(environment, sources(observing, etcd), conditions, failure);
+        });
+    }
+
+    /** If the parts cannot be created, the result gets the failure itself, not only that the system has stopped. */
+    private static <T> Behavior<T> reportingFailure(
+            CompletableFuture<RunResult> result, Function<ActorSystem<?>, Behavior<T>> create) {
         return Behaviors.setup(context -> {
             try {
-                return Reconciler.create(
-                        services(context, observing.apply(context.getSystem())),
-                        settings.policy(),
-                        settings.reconcile(),
-                        result);
+                return create.apply(context.getSystem());
             } catch (RuntimeException e) {
-                // Reports the failure itself, not only that the system has stopped.
                 result.completeExceptionally(e);
                 return Behaviors.stopped();
             }
         });
     }
 
-    private Reconciler.Services services(ActorContext<Reconciler.Command> context, Observing observing) {
-        AwsSettings aws = settings.aws();
-        EtcdSettings etcd = settings.etcd();
-        HttpEtcdClient etcdClient = client.apply(context.getSystem());
-        PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
-        InstanceMetadata metadata = observing.metadata();
-        AwsGroupSource group = observing.group();
-        return new Reconciler.Services(
-                context.spawn(MetadataReader.create(metadata, aws, new SplittableRandom()), "metadata-reader"),
-                subscriber ->
-                        NoticeWatcher.create(metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
-                new Observer.Inputs(
-                        context.spawn(
-                                GroupScanner.create(group, aws, observing.scanMaxAge(), clock, new SplittableRandom()),
-                                "group-scanner"),
-                        peer -> PeerProber.create(
-                                etcdClient, peer, etcd.probeTimeout().multipliedBy(observing.patience()))),
-                self -> MembershipChanger.create(
-                        etcdClient, self.id() + " at " + self.address(), etcd.changeTimeout(), ElapsedTime.OF_MACHINE),
-                group.actions(),
-                context.spawn(
-                        PeersFileWriter.create(peersFile, settings.peersFile()),
-                        "peers-file-writer",
-                        PeersFileWriter.dispatcher()),
-                changeCommand(context),
-                lastSnapshots,
-                new MachineFiles(settings, peersFile, current -> {
-                    etcdClient.use(current);
-                    credentialsRead.accept(current);
-                }),
-                agreement,
-                etcd.api() == EtcdSettings.ApiChoice.V2
-                        ? Optional.empty()
-                        : Optional.of((seen, view) -> new Comparer(etcdClient, etcd::endpoint).beforeVote(seen, view)),
-                etcd::endpoint,
-                context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
-                clock,
-                Assembly::jittered,
-                conditions,
-                rounds);
+    private Environment environment(ActorSystem<?> system, HttpEtcdClient etcd, PeersFile peersFile) {
+        LocalFiles files = new MachineFiles(settings, peersFile, current -> {
+            etcd.use(current);
+            credentialsRead.accept(current);
+        });
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        return new Environment(settings.policy(), settings.reconcile(), clock, files, blocking, agreement);
     }
 
-    private Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand(ActorContext<?> context) {
-        return settings.changeCommand()
-                .map(command -> context.spawn(ChangeCommandRunner.create(command), "change-command-runner"));
+    private Sources sources(Observing observing, HttpEtcdClient etcd) {
+        InstanceMetadata metadata = observing.metadata();
+        Duration probeTimeout = settings.etcd().probeTimeout().multipliedBy(observing.patience());
+        return new Sources(
+                MetadataReader.create(metadata, settings.aws(), new SplittableRandom()),
+                subscriber ->
+                        NoticeWatcher.create(metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
+                GroupScanner.create(
+                        observing.group(), settings.aws(), observing.scanMaxAge(), clock, new SplittableRandom()),
+                peer -> PeerProber.create(etcd, peer, probeTimeout),
+                settings.etcd()::endpoint);
+    }
+
+    private Actuators actuators(GroupActions group, HttpEtcdClient client, PeersFile peersFile) {
+        EtcdSettings etcd = settings.etcd();
+        return new Actuators(
+                PeersFileWriter.create(peersFile, settings.peersFile()),
+                PeersFileWriter.dispatcher(),
+                settings.changeCommand().map(ChangeCommandRunner::create),
+                self -> MembershipChanger.create(
+                        client, self.id() + " at " + self.address(), etcd.changeTimeout(), ElapsedTime.OF_MACHINE),
+                etcd.api() == EtcdSettings.ApiChoice.V2
+                        ? Optional.empty()
+                        : Optional.of((seen, view) -> new Comparer(client, etcd::endpoint).beforeVote(seen, view)),
+                group,
+                lastSnapshots);
     }
 
     private static Duration jittered(Duration pause) {

@@ -1,7 +1,7 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.compare.Comparer;
-import io.etcdaws.membership.round.Reconciler;
+import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.Observation;
@@ -41,11 +41,15 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
-/** A command's access to the group and its etcd, through one reconciler and one set of clients. All methods block. */
+/** A command's access to the group and its etcd, through one {@link Inquirer} and one set of clients. All methods block. */
 public final class ClusterAccess {
-    private record Running(ActorRef<Reconciler.Command> reconciler, CompletableFuture<RunResult> end) {}
+    private record Running(ActorRef<Inquirer.Command> inquirer, CompletableFuture<RunResult> failure) {}
+
+    /** The inquirer keeps the time limit, because it can say what took the time. */
+    private static final Duration NEVER = Duration.ofDays(100);
 
     private final Session session;
     private final Settings settings;
@@ -60,7 +64,7 @@ public final class ClusterAccess {
         this.session = session;
         this.settings = session.settings();
         if (settings.reconcile().mode() != Mode.PLAN) {
-            throw new IllegalArgumentException("the reconciler of a command must only observe");
+            throw new IllegalArgumentException("the settings of a command must only allow it to observe");
         }
         this.client = new HttpEtcdClient(session.system(), settings.etcd(), Credentials.none());
     }
@@ -69,9 +73,9 @@ public final class ClusterAccess {
         return session.shared(ClusterAccess.class, ClusterAccess::new);
     }
 
-    /** Observes everything anew, and changes nothing. A failure ends the reconciler, so the next call starts another one. */
+    /** Observes everything anew, and changes nothing. A failure ends the inquirer, so the next call starts another one. */
     public Observation observe() throws CommandFailed {
-        if (running == null || running.end().isDone()) {
+        if (running == null || running.failure().isDone()) {
             String command = session.invocation().command().usage().name();
             running = start(OpenConditions.ofCommand(command), Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
@@ -88,23 +92,27 @@ public final class ClusterAccess {
         InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(session.system(), settings.aws()));
         // A restore counts how often AWS has given the same answer, so none may be reused.
         Assembly.Observing observing = new Assembly.Observing(metadata, aws(), patience, Duration.ZERO);
-        CompletableFuture<RunResult> end = new CompletableFuture<>();
-        Behavior<Reconciler.Command> behavior = Assembly.of(settings, any -> client, RoundListener.NONE, conditions)
-                .reconciler(end, any -> observing);
+        CompletableFuture<RunResult> failure = new CompletableFuture<>();
+        Behavior<Inquirer.Command> behavior = Assembly.of(settings, any -> client, RoundListener.NONE, conditions)
+                .inquirer(observing, failure);
         starts++;
-        ActorRef<Reconciler.Command> reconciler =
-                session.system().systemActorOf(behavior, "observer-" + starts, Props.empty());
-        session.atEnd(() -> reconciler.tell(new Reconciler.Finish()));
-        return new Running(reconciler, end);
+        ActorRef<Inquirer.Command> inquirer =
+                session.system().systemActorOf(behavior, "inquirer-" + starts, Props.empty());
+        session.atEnd(() -> inquirer.tell(new Inquirer.Stop()));
+        return new Running(inquirer, failure);
     }
 
     private Observation ask(Running run) throws CommandFailed {
-        CompletableFuture<Observation> answer = new CompletableFuture<>();
-        run.reconciler().tell(new Reconciler.Observe(answer));
-        // The first round may have ended the plan before the request arrived.
-        Observation seen = CompletableFuture.anyOf(answer, run.end()).join() instanceof RunResult end
-                ? end.observation().orElseThrow(() -> new CommandFailed(end.exitCode(), end.outcome()))
-                : answer.join();
+        CompletableFuture<Observation> answer = AskPattern.<Inquirer.Command, Observation>ask(
+                        run.inquirer(),
+                        Inquirer.Look::new,
+                        NEVER,
+                        session.system().scheduler())
+                .toCompletableFuture();
+        if (CompletableFuture.anyOf(answer, run.failure()).join() instanceof RunResult failure) {
+            throw new CommandFailed(failure.exitCode(), failure.outcome());
+        }
+        Observation seen = answer.join();
         last = Optional.of(seen);
         hasCredentials = true;
         return seen;

@@ -57,4 +57,45 @@ public record Continuity(
         lost = Map.copyOf(lost);
         learnersIdleSince = Map.copyOf(learnersIdleSince);
     }
+
+    /** Adds the results of this node's own actions. */
+    public Continuity withActions(boolean settled, Optional<TagRefusal> tagRefusal, VoteCheck voteCheck) {
+        return new Continuity(
+                settled,
+                clusterSeen,
+                notice,
+                noticedAt,
+                lost,
+                learnersIdleSince,
+                overdue,
+                untaggedSince,
+                tagRefusal,
+                hooks,
+                lastSnapshot,
+                transferred,
+                voteCheck,
+                pause,
+                configFile);
+    }
+
+    /** Adds what is known about the launch and the termination of this instance. */
+    public Continuity withLifecycle(
+            Optional<Notice> notice, Instant noticedAt, boolean transferred, Hooks hooks, LastSnapshot lastSnapshot) {
+        return new Continuity(
+                settled,
+                clusterSeen,
+                notice,
+                noticedAt,
+                lost,
+                learnersIdleSince,
+                overdue,
+                untaggedSince,
+                tagRefusal,
+                hooks,
+                lastSnapshot,
+                transferred,
+                voteCheck,
+                pause,
+                configFile);
+    }
 }

@@ -4,7 +4,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.platform.ExitCode;
 
 /** What a run needs next for its first decision. It gets the blame if the run times out before that. */
-enum Awaited {
+enum Awaited implements TimeLimit.Command {
     DISK(
             ExitCode.TIMED_OUT,
             "the files and the data on this node were still being read. Raise --timeout, or check the disk"),
@@ -23,5 +23,10 @@ enum Awaited {
     Awaited(ExitCode exitCode, String problem) {
         this.exitCode = exitCode;
         this.problem = problem;
+    }
+
+    /** Trying the lock again takes no time, so a timeout still names the lock. */
+    Awaited followedBy(Awaited next) {
+        return this == LOCK && next == DISK ? LOCK : next;
     }
 }

@@ -62,7 +62,7 @@ public interface LocalFiles {
             return !moved && fitsSettings ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
         }
 
-        /** The same without an address. A file that cannot be read back then stays, because no other can be made. */
+        /** Whether the peers file belongs to this instance, if its address is unknown. A file that cannot be read back then stays, because no other can be made. */
         PeersFileState peersFileOf(InstanceId instance) {
             if (!names(instance)) {
                 return PeersFileState.MISSING;

@@ -10,8 +10,8 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
-import io.etcdaws.platform.config.ChangeCommand;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +43,10 @@ final class Narrator {
 
     Narrator(Mode mode) {
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
+    }
+
+    void logIdentity(Node self) {
+        log.info("this node is {} at {} in {}", self.id(), self.address(), self.zone());
     }
 
     void logObservation(Observation observation) {
@@ -115,10 +119,6 @@ final class Narrator {
         if (obstacle.isDue(why, now)) {
             log.error("{}", Problem.of(why).withRemark("retrying in " + Describe.duration(pause)));
         }
-    }
-
-    void logCommandResult(ChangeCommand.Result result) {
-        log.atLevel(result.succeeded() ? Level.INFO : Level.ERROR).log("peers-file.on-change {}", result.description());
     }
 
     /** What was logged last. */

@@ -2,248 +2,168 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.model.Continuity;
 import io.etcdaws.model.Group;
+import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.aws.GroupSource;
-import io.etcdaws.platform.etcd.ClientUrls;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects one round's observation and says what is still missing. Contains no input, output or rules. */
-final class ObservationDraft {
-    /** Limits how many addresses a wrong member list can make this node probe. */
-    private static final int MOST_ENDPOINTS = 250;
-
+/**
+ * The answers that an observation has got so far. It says which instances must still be looked up, and puts the observation together. It
+ * does no input or output, and has no rules.
+ *
+ * @param memory includes the scan of this group
+ * @param lookUp empty until EC2 has answered, because a missing answer does not mean "not found"
+ */
+record ObservationDraft(
+        Node self,
+        Policy policy,
+        Memory memory,
+        Group group,
+        Map<Address, PeerState> peers,
+        Optional<LookUpAnswer> lookUp) {
     /** Instances outside the group that must be looked up in EC2. */
     record LookUps(Set<InstanceId> ids, Set<Address> addresses) {
         boolean isEmpty() {
             return ids.isEmpty() && addresses.isEmpty();
         }
-    }
 
-    private final Node self;
-    private final Policy policy;
-    private final Function<Address, Endpoint> endpoints;
-    private final Duration lookUpMaxAge;
-    private Memory memory;
-
-    private @Nullable Group group;
-    private final Map<Address, Endpoint> asked = new HashMap<>();
-    private final Map<Address, PeerState> peers = new HashMap<>();
-    private @Nullable LookUps lookUps;
-    private final Map<InstanceId, Instance> foundById = new HashMap<>();
-    private final Map<Address, Instance> foundByAddress = new HashMap<>();
-    private boolean answered;
-    private Instant lookedUpAt = Instant.MIN;
-
-    ObservationDraft(
-            Node self, Policy policy, Function<Address, Endpoint> endpoints, Duration lookUpMaxAge, Memory memory) {
-        this.self = self;
-        this.policy = policy;
-        this.endpoints = endpoints;
-        this.lookUpMaxAge = lookUpMaxAge;
-        this.memory = memory;
-    }
-
-    /** Returns the peers to probe. */
-    List<Endpoint> scanned(Group scanned, Instant at) {
-        memory = memory.withScan(scanned, at);
-        return peersOf(scanned);
-    }
-
-    /** The same without AWS, with the last known group. */
-    List<Endpoint> remembered(Group last) {
-        lookUps = new LookUps(Set.of(), Set.of());
-        return peersOf(last);
-    }
-
-    private List<Endpoint> peersOf(Group seen) {
-        group = seen;
-        List<Address> addresses = new ArrayList<>();
-        if (policy.role() == Role.MEMBER) {
-            addresses.add(self.address());
+        boolean covers(Member member) {
+            return InstanceId.fromName(member.name())
+                    .map(ids::contains)
+                    .orElseGet(() -> member.peerUrls().stream().allMatch(url -> addresses.contains(url.host())));
         }
-        seen.instances().stream()
-                .filter(instance -> !instance.state().terminal())
-                .flatMap(instance -> instance.address().stream())
-                .forEach(addresses::add);
-        return addresses.stream()
-                .distinct()
-                .map(endpoints)
-                .filter(this::firstAsked)
-                .toList();
     }
 
-    /** Whether this peer was asked, and has no state yet. */
-    boolean awaits(Endpoint peer) {
-        return peer.equals(asked.get(peer.address())) && !peers.containsKey(peer.address());
+    record LookUpAnswer(LookUps asked, GroupSource.Instances found, Instant at) {}
+
+    /** The observation, and the memory for the next one. */
+    record Finished(Observation seen, Memory memory) {}
+
+    ObservationDraft probed(Map<Address, PeerState> states) {
+        return new ObservationDraft(self, policy, memory, group, states, lookUp);
     }
 
-    /** Returns the members in its list that were not probed yet. */
-    List<Endpoint> probed(Address address, PeerState state) {
-        peers.put(address, state);
-        List<Endpoint> more = new ArrayList<>();
-        for (Member member : state.reportedMembers()) {
-            for (PeerUrl url : member.peerUrls()) {
-                if (!asked.containsKey(url.host())) {
-                    Stream<String> usual = Stream.of(endpoints.apply(url.host()).clientUrl());
-                    Endpoint endpoint =
-                            ClientUrls.at(url, member, usual).findFirst().orElseThrow();
-                    if (firstAsked(endpoint)) {
-                        more.add(endpoint);
-                    }
-                }
-            }
+    ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, Instant at) {
+        return new ObservationDraft(
+                self, policy, memory, group, peers, Optional.of(new LookUpAnswer(asked, found, at)));
+    }
+
+    /** The instances to look up after all probes. One that was looked up less than {@code maxAge} ago is left out. */
+    LookUps lookUpsNeeded(Instant now, Duration maxAge) {
+        // For a proxy, the instances outside the group only matter for the advice about a lost quorum.
+        if (policy.role() == Role.PROXY && serving().anyMatch(Serving::healthy)) {
+            return new LookUps(Set.of(), Set.of());
         }
-        return more;
-    }
-
-    private boolean firstAsked(Endpoint endpoint) {
-        return asked.size() < MOST_ENDPOINTS && asked.putIfAbsent(endpoint.address(), endpoint) == null;
-    }
-
-    /** The probed peers by address. */
-    Map<Address, Endpoint> asked() {
-        return Map.copyOf(asked);
-    }
-
-    boolean allProbed() {
-        return group != null && peers.keySet().containsAll(asked.keySet());
-    }
-
-    /** The instances to look up after all probes. */
-    LookUps lookUpsNeeded(Instant now) {
-        if (lookUps == null) {
-            // Outside the group, the instances only matter for the advice about a lost quorum.
-            boolean needless = policy.role() == Role.PROXY && serving().anyMatch(Serving::healthy);
-            lookUps = needless ? new LookUps(Set.of(), Set.of()) : collectLookUps(now);
-        }
-        return lookUps;
-    }
-
-    private LookUps collectLookUps(Instant now) {
+        Instant outdated = now.minus(maxAge);
         Set<InstanceId> ids = new HashSet<>();
         Set<Address> addresses = new HashSet<>();
         for (Member member : members().values()) {
-            boolean fresh = isFresh(memory.sightings().get(member.id()), now);
-            if (!fresh && inGroup(member).isEmpty()) {
+            if (!wasReadAfter(outdated, memory.sightings().get(member.id()))
+                    && inGroup(member).isEmpty()) {
                 InstanceId.fromName(member.name())
                         .ifPresentOrElse(ids::add, () -> member.peerUrls().forEach(url -> addresses.add(url.host())));
             }
         }
         for (InstanceId id : lost()) {
-            if (group().find(id).isEmpty() && !isFresh(memory.periodic().lost().get(id), now)) {
+            if (group.find(id).isEmpty()
+                    && !wasReadAfter(outdated, memory.periodic().lost().get(id))) {
                 ids.add(id);
             }
         }
         return new LookUps(ids, addresses);
     }
 
-    private boolean isFresh(@Nullable Sighting known, Instant now) {
-        return known != null && Duration.between(known.lastRead(), now).compareTo(lookUpMaxAge) < 0;
+    private static boolean wasReadAfter(Instant time, @Nullable Sighting known) {
+        return known != null && known.lastRead().isAfter(time);
     }
 
-    void lookedUp(GroupSource.Instances found, Instant at) {
-        foundById.putAll(found.byId());
-        foundByAddress.putAll(found.byAddress());
-        lookedUpAt = at;
-        answered = true;
+    Finished finish(Instant now, LocalFiles.Contents files, Optional<Pause> pause) {
+        Memory learned = learn(now);
+        Observation seen = new Observation(
+                now,
+                self,
+                group,
+                learned.groupSince(),
+                learned.groupScannedAt(),
+                learned.groupScans(),
+                files.dataDirectory(),
+                files.peersFileOf(self),
+                peers,
+                learned.sightings(),
+                continuity(learned, files, pause, now));
+        return new Finished(seen, learned);
     }
 
-    Node self() {
-        return self;
-    }
-
-    Memory memory() {
-        return memory;
-    }
-
-    Observation finish(Instant now, LocalFiles.Contents files, Situation situation) {
+    private Memory learn(Instant now) {
         Map<MemberId, Sighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
         reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
-        memory = memory.withoutProofs(serving).withReads(reads).withClusters(group().clusters(peers, self));
-        if (!group().isQuiet(peers)) {
-            memory = memory.notQuiet();
-        }
-        memory = memory.with(memory.periodic()
-                .withGroup(group(), readsOfLost(), policy)
+        Memory learned = memory.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
+        PeriodicMemory periodic = memory.periodic()
+                .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
-                .withTag(group().clusterTag().filter(tag -> !tag.forming()).isPresent()));
-        return new Observation(
-                now,
-                self,
-                group(),
-                memory.groupSince(),
-                memory.groupScannedAt(),
-                memory.groupScans(),
-                files.dataDirectory().with(situation.examination()),
-                files.peersFileOf(self),
-                peers,
-                memory.sightings(),
-                continuity(situation, files, now));
+                .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
+        return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
     }
 
-    private Continuity continuity(Situation situation, LocalFiles.Contents files, Instant now) {
-        PeriodicMemory periodic = memory.periodic();
+    /** Leaves the notices and the results of this node's actions blank, because other actors know them. */
+    private Continuity continuity(Memory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
+        PeriodicMemory periodic = learned.periodic();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
-        Optional<LifecycleState> state = group().find(self.id()).flatMap(Instance::lifecycle);
         return new Continuity(
-                situation.settled,
-                memory.clusterSeen(),
-                situation.notice,
-                situation.noticedAt,
+                false,
+                learned.clusterSeen(),
+                Optional.empty(),
+                Instant.MAX,
                 periodic.lost(),
                 idle,
                 periodic.overdue(),
                 periodic.untaggedSince(),
-                situation.tagRefusal,
-                situation.hooks.in(state, now),
-                situation.lastSnapshot.in(group()),
-                situation.transferred,
-                situation.voteCheck,
-                situation.pause,
+                Optional.empty(),
+                Hooks.UNKNOWN.in(group.find(self.id()).flatMap(Instance::lifecycle), now),
+                LastSnapshot.IMPOSSIBLE,
+                false,
+                VoteCheck.NONE,
+                pause,
                 files.configFile());
     }
 
     /** Empty in one-shot mode, which has no earlier answer. */
     private Set<InstanceId> lost() {
-        return policy.periodic().isPresent() ? memory.periodic().lostBy(group()) : Set.of();
+        return policy.periodic().isPresent() ? memory.periodic().lostBy(group) : Set.of();
     }
 
     private Map<InstanceId, Sighting> readsOfLost() {
         Map<InstanceId, Sighting> reads = new HashMap<>();
         for (InstanceId id : lost()) {
-            sighting(group().find(id), Optional.ofNullable(foundById.get(id))).ifPresent(read -> reads.put(id, read));
+            sighting(group.find(id), found(id)).ifPresent(read -> reads.put(id, read));
         }
         return reads;
     }
@@ -275,45 +195,38 @@ final class ObservationDraft {
         return peers.values().stream().filter(Serving.class::isInstance).map(Serving.class::cast);
     }
 
+    /** What AWS says about the instance of a member. Without a new answer, the last one stays. */
     private Optional<Sighting> read(Member member) {
-        Optional<Sighting> found = sighting(inGroup(member), inEc2(member));
-        if (found.isEmpty() && wasLookedUp(member)) {
-            Optional<InstanceId> id = InstanceId.fromName(member.name());
-            return Optional.of(Sighting.once(id, InstanceState.NOT_FOUND, false, lookedUpAt));
-        }
-        return found.or(() -> Optional.ofNullable(memory.sightings().get(member.id())));
+        Optional<InstanceId> id = InstanceId.fromName(member.name());
+        return sighting(inGroup(member), inEc2(member))
+                .or(() -> lookUp.filter(it -> it.asked().covers(member))
+                        .map(it -> Sighting.once(id, InstanceState.NOT_FOUND, false, it.at())))
+                .or(() -> Optional.ofNullable(memory.sightings().get(member.id())));
     }
 
     private Optional<Sighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
-        Instant at = inGroup.isPresent() ? memory.groupScannedAt() : lookedUpAt;
-        return inGroup.or(() -> inEc2)
-                .map(instance -> Sighting.once(Optional.of(instance.id()), instance.state(), inGroup.isPresent(), at));
+        return inGroup.map(it -> Sighting.once(Optional.of(it.id()), it.state(), true, memory.groupScannedAt()))
+                .or(() -> lookUp.flatMap(answer ->
+                        inEc2.map(it -> Sighting.once(Optional.of(it.id()), it.state(), false, answer.at()))));
     }
 
     private Optional<Instance> inEc2(Member member) {
         return InstanceId.fromName(member.name())
-                .map(id -> Optional.ofNullable(foundById.get(id)))
+                .map(this::found)
                 .orElseGet(() -> member.peerUrls().stream()
-                        .flatMap(url -> Optional.ofNullable(foundByAddress.get(url.host())).stream())
+                        .flatMap(url -> lookUp.map(it -> it.found().byAddress().get(url.host())).stream())
                         .findFirst());
     }
 
-    private boolean wasLookedUp(Member member) {
-        LookUps done = lookUps;
-        // A failed look-up does not mean "not found".
-        return answered
-                && done != null
-                && InstanceId.fromName(member.name())
-                        .map(done.ids()::contains)
-                        .orElseGet(() -> member.peerUrls().stream()
-                                .allMatch(url -> done.addresses().contains(url.host())));
+    private Optional<Instance> found(InstanceId id) {
+        return lookUp.map(it -> it.found().byId().get(id));
     }
 
     private Optional<Instance> inGroup(Member member) {
         return InstanceId.fromName(member.name())
-                .map(group()::find)
+                .map(group::find)
                 .orElseGet(() -> member.peerUrls().stream()
-                        .flatMap(url -> group().findAt(url.host()).stream())
+                        .flatMap(url -> group.findAt(url.host()).stream())
                         .findFirst()
                         .or(() -> whereItServes(member)));
     }
@@ -323,12 +236,8 @@ final class ObservationDraft {
         return peers.entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving serving
                         && serving.self().equals(member.id()))
-                .flatMap(peer -> group().findAt(peer.getKey()).stream())
+                .flatMap(peer -> group.findAt(peer.getKey()).stream())
                 .findFirst();
-    }
-
-    Group group() {
-        return Objects.requireNonNull(group, "the group was not scanned yet");
     }
 
     private Map<MemberId, Member> members() {

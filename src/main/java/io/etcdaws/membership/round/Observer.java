@@ -2,144 +2,261 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
-import io.etcdaws.membership.observe.GroupScanner.LookUp;
-import io.etcdaws.membership.observe.GroupScanner.LookUpReply;
-import io.etcdaws.membership.observe.GroupScanner.Scan;
-import io.etcdaws.membership.observe.GroupScanner.ScanReply;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
-import io.etcdaws.membership.round.Reconciler.Command;
-import io.etcdaws.membership.round.Reconciler.FilesRead;
-import io.etcdaws.membership.round.Reconciler.GroupScanned;
-import io.etcdaws.membership.round.Reconciler.InstancesLookedUp;
+import io.etcdaws.membership.round.Parts.Sources;
 import io.etcdaws.membership.rules.Recheck;
-import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.aws.AwsFailure;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Makes one observation: reads the group, probes all peers at once, looks up missing instances in EC2, and reads the files. */
-public final class Observer {
-    private static final Logger log = LoggerFactory.getLogger(Observer.class);
+/**
+ * Answers one request with one observation. It scans the group, probes all peers at once, looks up missing instances in EC2, and reads the
+ * files. It has one {@link PeerProber} for each peer of the last observation.
+ */
+final class Observer {
+    sealed interface Command {}
 
     /**
-     * The actors that observe.
+     * Asks for an observation. The next request may follow after the reply.
      *
-     * @param prober makes the actor that probes a peer
+     * @param examination what a closer look at this node's data has found before
+     * @param lastGroup if it is present, AWS is not asked at all
      */
-    public record Inputs(
-            ActorRef<GroupScanner.Command> groupScanner, Function<Endpoint, Behavior<PeerProber.Command>> prober) {}
+    record Observe(
+            Node self,
+            Memory memory,
+            Examination examination,
+            Depth depth,
+            Optional<Group> lastGroup,
+            Recheck recheck,
+            ActorRef<Reply> replyTo)
+            implements Command {}
 
-    private final Run run;
-    private final Probers probers;
-    private final long id;
-    private final ObservationDraft draft;
-    private final Recheck recheck;
-    private Optional<AwsFailure> withoutAws = Optional.empty();
+    private record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
 
-    /** The id tells the probes of this observation from those of earlier ones. */
-    Observer(Run run, Probers probers, long id, ObservationDraft draft, Recheck recheck) {
-        this.run = run;
-        this.probers = probers;
-        this.id = id;
-        this.draft = draft;
-        this.recheck = recheck;
+    private record PeerProbed(PeerProber.Result result) implements Command {}
+
+    private record LookedUp(GroupScanner.LookUpReply reply) implements Command {}
+
+    private record FilesRead(LocalFiles.Contents files) implements Command {}
+
+    private record FilesFailed(Throwable failure) implements Command {}
+
+    sealed interface Reply {
+        <R> R fold(Function<Found, R> found, Function<Throwable, R> failed);
     }
 
-    ObservationDraft draft() {
-        return draft;
-    }
-
-    /** Why this observation uses the group as it was seen last, if it does. */
-    Optional<AwsFailure> withoutAws() {
-        return withoutAws;
-    }
-
-    Behavior<Command> start(Depth depth) {
-        run.situation().awaited = Awaited.AWS;
-        var replyTo = run.context().messageAdapter(ScanReply.class, GroupScanned::new);
-        run.services().observing().groupScanner().tell(new Scan(draft.self(), depth, replyTo));
-        return Behaviors.same();
-    }
-
-    Behavior<Command> startWithoutAws(Group last, AwsFailure failure) {
-        withoutAws = Optional.of(failure);
-        return probe(draft.remembered(last));
-    }
-
-    Behavior<Command> onScanned(GroupScanner.Scanned scanned) {
-        return probe(draft.scanned(scanned.group(), scanned.at()));
-    }
-
-    private Behavior<Command> probe(List<Endpoint> peers) {
-        run.situation().awaited = Awaited.PEERS;
-        for (Endpoint peer : peers) {
-            boolean brief = recheck.isStatusEnough(peer.address(), draft.self(), draft.group());
-            probers.probe(peer, id, brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL);
+    /**
+     * The observation. It still lacks the notices, and the results of this node's actions.
+     *
+     * @param memory for the next request
+     * @param probed where each peer was asked
+     */
+    record Found(Observation seen, Memory memory, Map<Address, Endpoint> probed) implements Reply {
+        @Override
+        public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
+            return found.apply(this);
         }
-        if (!draft.allProbed()) {
-            return Behaviors.same();
+    }
+
+    /** The cause is an {@link AwsFailure}, or else a failure of the {@link DiskReader}. */
+    record Failed(Throwable cause) implements Reply {
+        @Override
+        public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
+            return failed.apply(cause);
         }
-        probers.stopAllExcept(draft.asked().values());
-        return lookUp();
     }
 
-    Behavior<Command> onProbed(PeerProber.Result result) {
-        return result.id() == id ? record(result.peer(), result.state()) : Behaviors.same();
+    /**
+     * A request that is being answered.
+     *
+     * @param id tells its probes from those of earlier requests
+     */
+    private record Task(long id, Observe request, PauseSighting pause) {}
+
+    private final ActorContext<Command> context;
+    private final Environment environment;
+    private final Sources sources;
+    private final ActorRef<GroupScanner.Command> scanner;
+    private final ActorRef<Awaited> progress;
+    private final Map<Endpoint, ActorRef<PeerProber.Command>> probers = new LinkedHashMap<>();
+
+    private Observer(
+            ActorContext<Command> context,
+            Environment environment,
+            Sources sources,
+            ActorRef<GroupScanner.Command> scanner,
+            ActorRef<Awaited> progress) {
+        this.context = context;
+        this.environment = environment;
+        this.sources = sources;
+        this.scanner = scanner;
+        this.progress = progress;
     }
 
-    /** A bug. The peer must not count as absent. */
-    Behavior<Command> onProberStopped(Endpoint peer) {
-        log.error("the prober of {} stopped unexpectedly; the next round starts a new one", peer);
-        probers.forget(peer);
-        return record(peer, new Silent("unexpected error: its prober stopped"));
+    /** Tells {@code progress} what it waits for. */
+    static Behavior<Command> create(
+            Environment environment,
+            Sources sources,
+            ActorRef<GroupScanner.Command> scanner,
+            ActorRef<Awaited> progress) {
+        return Behaviors.setup(
+                context -> new Observer(context, environment, sources, scanner, progress).idle(0, PauseSighting.NONE));
     }
 
-    /** Also probes the members that only this peer's list names. */
-    private Behavior<Command> record(Endpoint peer, PeerState state) {
-        return draft.awaits(peer) ? probe(draft.probed(peer.address(), state)) : Behaviors.same();
+    private Behavior<Command> idle(long lastId, PauseSighting pause) {
+        return Supervisor.escalating(Command.class)
+                .onMessage(Observe.class, request -> begin(new Task(lastId + 1, request, pause)))
+                .build();
     }
 
-    private Behavior<Command> lookUp() {
-        LookUps needed = draft.lookUpsNeeded(run.now());
-        if (needed.isEmpty()) {
-            return readFiles();
+    private Behavior<Command> begin(Task task) {
+        Optional<Group> lastGroup = task.request().lastGroup();
+        return lastGroup.isPresent()
+                ? probeGroup(task, lastGroup.get(), task.request().memory())
+                : scanning(task);
+    }
+
+    private Behavior<Command> scanning(Task task) {
+        Observe request = task.request();
+        progress.tell(Awaited.AWS);
+        var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
+        scanner.tell(new GroupScanner.Scan(request.self(), request.depth(), replyTo));
+        return Supervisor.escalating(Command.class)
+                .onMessage(GroupScanned.class, scan -> onScanned(task, scan.reply()))
+                .build();
+    }
+
+    private Behavior<Command> onScanned(Task task, GroupScanner.ScanReply reply) {
+        Memory memory = task.request().memory();
+        return reply.fold(
+                scanned -> probeGroup(task, scanned.group(), memory.withScan(scanned.group(), scanned.at())),
+                failed -> fail(task, failed.failure()));
+    }
+
+    private Behavior<Command> probeGroup(Task task, Group group, Memory memory) {
+        progress.tell(Awaited.PEERS);
+        Node self = task.request().self();
+        Probes probes = Probes.of(group, self, environment.policy().role(), sources.endpoints());
+        ObservationDraft draft =
+                new ObservationDraft(self, environment.policy(), memory, group, Map.of(), Optional.empty());
+        return probing(task, draft, probes);
+    }
+
+    /** Also probes the members that only the list of a peer names, as soon as that peer has answered. */
+    private Behavior<Command> probing(Task task, ObservationDraft draft, Probes probes) {
+        var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
+        for (Endpoint peer : probes.added()) {
+            boolean brief = task.request().recheck().isStatusEnough(peer.address(), draft.self(), draft.group());
+            PeerProber.Depth depth = brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL;
+            proberOf(peer).tell(new PeerProber.Probe(task.id(), depth, replyTo));
         }
-        run.situation().awaited = Awaited.AWS;
-        var replyTo = run.context().messageAdapter(LookUpReply.class, InstancesLookedUp::new);
-        run.services()
-                .observing()
-                .groupScanner()
-                .tell(new LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
-        return Behaviors.same();
+        if (probes.areAnswered()) {
+            stopProbersExcept(probes.asked().values());
+            return lookingUp(task, draft.probed(probes.states()), probes);
+        }
+        return Supervisor.escalating(Command.class)
+                .onMessage(PeerProbed.class, probed -> onProbed(task, draft, probes, probed.result()))
+                .build();
     }
 
-    Behavior<Command> onLookedUp(GroupScanner.LookedUp reply) {
-        draft.lookedUp(reply.found(), reply.at());
-        return readFiles();
+    private Behavior<Command> onProbed(Task task, ObservationDraft draft, Probes probes, PeerProber.Result result) {
+        return result.id() == task.id() && probes.awaits(result.peer())
+                ? probing(task, draft, probes.with(result.peer().address(), result.state(), sources.endpoints()))
+                : Behaviors.same();
     }
 
-    /** Comes last: an empty data directory only counts as lost if it was empty after the members listed this node as started. */
-    private Behavior<Command> readFiles() {
-        run.situation().awaited = Awaited.DISK;
-        LocalFiles files = run.services().files();
-        Optional<RevisionLimit> limit = draft.group().clusterTag().flatMap(ClusterTag::limit);
-        return run.await(
-                run.onDisk(() -> limit.isPresent()
-                        ? files.read()
-                                .atRevision(files.stoppedRevision(limit.get().cluster()))
-                        : files.read()),
-                FilesRead::new);
+    private Behavior<Command> lookingUp(Task task, ObservationDraft draft, Probes probes) {
+        LookUps needed =
+                draft.lookUpsNeeded(environment.now(), environment.settings().lookUpMaxAge());
+        if (needed.isEmpty() || task.request().lastGroup().isPresent()) {
+            return reading(task, draft, probes);
+        }
+        progress.tell(Awaited.AWS);
+        var replyTo = context.messageAdapter(GroupScanner.LookUpReply.class, LookedUp::new);
+        scanner.tell(new GroupScanner.LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
+        Function<GroupScanner.LookUpReply, Behavior<Command>> next = reply -> reply.fold(
+                found -> reading(task, draft.lookedUp(needed, found.found(), found.at()), probes),
+                failed -> fail(task, failed.failure()));
+        return Supervisor.escalating(Command.class)
+                .onMessage(LookedUp.class, lookUp -> next.apply(lookUp.reply()))
+                .build();
+    }
+
+    private Behavior<Command> reading(Task task, ObservationDraft draft, Probes probes) {
+        progress.tell(Awaited.DISK);
+        context.pipeToSelf(
+                environment.onDisk(() -> new DiskReader(environment).readAfterProbes(draft.group())),
+                (files, failure) -> failure == null ? new FilesRead(files) : new FilesFailed(failure));
+        return Supervisor.escalating(Command.class)
+                .onMessage(FilesRead.class, read -> finish(task, draft, probes, read.files()))
+                .onMessage(FilesFailed.class, failed -> fail(task, failed.failure()))
+                .build();
+    }
+
+    private Behavior<Command> finish(Task task, ObservationDraft draft, Probes probes, LocalFiles.Contents files) {
+        Instant now = environment.now();
+        PauseSighting sighting = task.pause().in(draft.group(), now);
+        Optional<Pause> pause = sighting.inEffect(now, environment.clock().toWallClock(now));
+        ObservationDraft.Finished finished =
+                draft.finish(now, files.with(task.request().examination()), pause);
+        task.request().replyTo().tell(new Found(finished.seen(), finished.memory(), probes.asked()));
+        return idle(task.id(), sighting);
+    }
+
+    private Behavior<Command> fail(Task task, Throwable cause) {
+        task.request().replyTo().tell(new Failed(cause));
+        return idle(task.id(), task.pause());
+    }
+
+    private ActorRef<PeerProber.Command> proberOf(Endpoint peer) {
+        return probers.computeIfAbsent(peer, any -> {
+            ActorRef<PeerProber.Command> prober =
+                    context.spawnAnonymous(sources.prober().apply(peer));
+            context.watch(prober);
+            return prober;
+        });
+    }
+
+    private void stopProbersExcept(Collection<Endpoint> peers) {
+        for (Endpoint peer : List.copyOf(probers.keySet())) {
+            if (!peers.contains(peer)) {
+                ActorRef<PeerProber.Command> prober = probers.remove(peer);
+                context.unwatch(prober);
+                context.stop(prober);
+            }
+        }
+    }
+
+    /** The group's last pause, and since when this process has seen it. That time ends a pause even if the wall clock is wrong. */
+    private record PauseSighting(Optional<Pause> pause, Instant since) {
+        static final PauseSighting NONE = new PauseSighting(Optional.empty(), Instant.MIN);
+
+        PauseSighting in(Group group, Instant now) {
+            boolean same = group.lastPause().map(Pause::tag).equals(pause.map(Pause::tag));
+            return new PauseSighting(group.lastPause(), same ? since : now);
+        }
+
+        Optional<Pause> inEffect(Instant now, Instant wallClock) {
+            return pause.filter(it -> it.holds(wallClock, Duration.between(since, now)));
+        }
     }
 }

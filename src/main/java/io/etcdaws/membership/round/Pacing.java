@@ -40,26 +40,40 @@ final class Pacing {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    void madeProgress() {
+    /** The pause after a round. A node without a peers file continues soon, because etcd waits for it. */
+    Duration after(Outcome.Ending ending, boolean settled, Instant now) {
+        return switch (ending) {
+            case PROGRESS -> afterProgress();
+            case DATA_SET_ASIDE -> Duration.ZERO;
+            case START_PENDING -> waiting.next();
+            case WAITING -> whileWaiting(settled, now);
+            case CONFLICT -> settled ? refusals.next() : waiting.next();
+            case REFUSED -> refusals.next();
+            case GROUP_CALLED -> settled ? regular() : waiting.next();
+            case POSTPONED, CONVERGED -> regular();
+            case SETTLING -> settling();
+            case FAILED -> jitter.apply(failures.next());
+        };
+    }
+
+    private Duration afterProgress() {
         waiting.startAgain();
         refusals.startAgain();
         failures.startAgain();
+        return Duration.ZERO;
     }
 
-    /** After a round with nothing left to do soon. */
-    Duration regular() {
+    private Duration regular() {
         failures.startAgain();
         return jitter.apply(settings.interval());
     }
 
-    /** After a round that put the peers file in place: etcd may be starting. */
-    Duration settling() {
+    private Duration settling() {
         failures.startAgain();
         return jitter.apply(settling.next());
     }
 
-    /** After a round that waits. */
-    Duration whileWaiting(boolean settled, Instant now) {
+    private Duration whileWaiting(boolean settled, Instant now) {
         boolean patient =
                 settings.mode() == ReconcileSettings.Mode.PERIODIC && (settled || now.isAfter(impatientUntil));
         if (patient) {
@@ -67,24 +81,6 @@ final class Pacing {
         }
         failures.startAgain();
         return waiting.next();
-    }
-
-    /** After another node was faster, or a change has an unknown result. */
-    Duration afterConflict(boolean settled) {
-        return settled ? refusals.next() : waiting.next();
-    }
-
-    /** After a call to the group. A node without a peers file continues soon, because etcd waits for it. */
-    Duration afterGroupAction(boolean settled) {
-        return settled ? regular() : waiting.next();
-    }
-
-    Duration afterRefusal() {
-        return refusals.next();
-    }
-
-    Duration afterFailure() {
-        return jitter.apply(failures.next());
     }
 
     /** Pauses that grow up to a limit. */

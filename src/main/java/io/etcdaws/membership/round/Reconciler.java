@@ -1,541 +1,454 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.NoticeWatcher;
-import io.etcdaws.membership.observe.PeerProber;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner;
-import io.etcdaws.membership.peersfile.PeersFileWriter;
+import io.etcdaws.membership.round.Knowledge.Decided;
+import io.etcdaws.membership.round.LocalFiles.Contents;
+import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.Parts.Sources;
+import io.etcdaws.membership.rules.AwsOutage;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Recheck;
-import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
-import io.etcdaws.model.Agreement;
-import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Continuity.TagRefusal;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
-import io.etcdaws.platform.aws.GroupActions;
-import io.etcdaws.platform.config.ReconcileSettings;
-import io.etcdaws.platform.jobs.OpenConditions;
-import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.ChildFailed;
-import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Runs rounds: observe, decide, act. One-shot mode ends with the first final decision or a timeout; periodic mode runs until it is
- * stopped. Each round observes everything again, and the {@link Enactor} makes one change at most.
+ * Runs rounds: starting, then observing, acting and waiting in turn. Each state is a behavior, and passes its {@link Knowledge} on.
+ *
+ * <p>One-shot mode ends with the first final decision, or at its time limit. Periodic mode runs until it is told to finish.
  */
-public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
-    private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
+public final class Reconciler {
+    public sealed interface Command {}
 
-    public sealed interface Command
-            permits Finish,
-                    Observe,
-                    SeenEarlier,
-                    TimedOut,
-                    DiskInspected,
-                    BriefMetadataRead,
-                    BriefScanEnded,
-                    LateTag,
-                    MetadataRead,
-                    NoticesRead,
-                    RoundDue,
-                    LockTried,
-                    TagRead,
-                    GroupScanned,
-                    PeerProbed,
-                    ProberStopped,
-                    InstancesLookedUp,
-                    FilesRead,
-                    ActionEnded,
-                    HeartbeatDue,
-                    TerminateHookChecked,
-                    LastSnapshotEnded,
-                    MembersCompared {}
-
-    /** Stop as soon as no change is under way and the operator's command does not run. */
+    /** Stop as soon as no action is under way and the operator's command does not run. */
     public record Finish() implements Command {}
 
-    /** Asks a plan for a new observation. The plan then waits for the next request, and does not end. */
-    public record Observe(CompletableFuture<Observation> answer) implements Command {}
+    // The steps of a run, in their order.
+    record OwnDataRead(OwnDataEvidence evidence, Optional<Node> self) implements Command {}
 
-    /** The process has seen this cluster before a reload, so it must not form another one. */
-    public record SeenEarlier(ClusterId cluster) implements Command {}
+    private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
-    /** One-shot mode has reached its time limit. */
-    record TimedOut() implements Command {}
+    record NoticesRead(Optional<Notice> notice) implements Command {}
 
-    /** The first look at the disk, which shows whether this node has data. */
-    record DiskInspected(Completion<LocalFiles.Contents> files) implements Command {}
+    private record LockTried(Optional<Contents> filesIfLocked) implements Command {}
 
-    /** This node, if the metadata has named it in time for a start with own data. */
-    record BriefMetadataRead(Optional<Node> self, Instant deadline) implements Command {}
+    record FilesFailed(Throwable failure) implements Command {}
 
-    /** The group, if AWS has described it in time for a start with own data. */
-    record BriefScanEnded(Node self, Optional<Group> group) implements Command {}
+    private record TagRead(GroupScanner.ScanReply reply) implements Command {}
 
-    /** The same after that time. If AWS fails from now on, this tag can still forbid the start. */
-    record LateTag(Group group) implements Command {}
+    private record Observed(Observer.Reply reply) implements Command {}
 
-    record MetadataRead(MetadataReader.Reply reply) implements Command {}
+    record Reviewed(Observation seen) implements Command {}
 
-    record NoticesRead(NoticeWatcher.Event event) implements Command {}
+    private record Acted(Outcome outcome) implements Command {}
 
-    record RoundDue() implements Command {}
+    private record RoundDue() implements Command {}
 
-    /** The local files at the start of a round; empty if another process has the lock. */
-    record LockTried(Completion<Optional<LocalFiles.Contents>> files) implements Command {}
+    record Drained() implements Command {}
 
-    record TagRead(GroupScanner.ScanReply reply) implements Command {}
+    // News from the children, in any state.
+    record LateGroup(Group group) implements Command {}
 
-    record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
+    record NoticeChanged(Optional<Notice> notice) implements Command {}
 
-    record PeerProbed(PeerProber.Result result) implements Command {}
+    record TagAnswered(Optional<TagRefusal> refusal) implements Command {}
 
-    record ProberStopped(Endpoint peer) implements Command {}
+    record VotesChecked(VoteCheck check) implements Command {}
 
-    record InstancesLookedUp(GroupScanner.LookUpReply reply) implements Command {}
+    record DecideSoon() implements Command {}
 
-    /** The local files, which complete an observation. */
-    record FilesRead(Completion<LocalFiles.Contents> files) implements Command {}
-
-    record HeartbeatDue(Node self) implements Command {}
-
-    record TerminateHookChecked(Observation seen, Completion<Boolean> present) implements Command {}
-
-    record MembersCompared(Observation seen, ClusterView view, Completion<Comparison> result) implements Command {}
-
-    record LastSnapshotEnded(LastSnapshot.Cause cause, Completion<String> saved) implements Command {}
+    private record TimedOut(RunResult result) implements Command {}
 
     /**
-     * The reconciler's collaborators.
+     * The basis of an observation that is under way.
      *
-     * @param notices makes a watcher of this instance's termination notices
-     * @param changer makes the actor that changes the membership for this node
-     * @param changeCommand runs the operator's command after the file has changed, if there is one
-     * @param snapshots saves a last snapshot, if snapshots have a location
-     * @param agreement the latest verdict of the comparisons; only periodic mode asks for it
-     * @param comparer compares the members before a new vote, and blocks; empty if only the v2 API may be used
-     * @param endpoints where the etcd at an address of the group is asked
-     * @param blocking where files are read
-     * @param jitter makes a pause a little longer or shorter
+     * @param files as they were read when the lock was taken
+     * @param outage why the observation uses the group as it was seen last, if it does
      */
-    public record Services(
-            ActorRef<MetadataReader.Command> metadata,
-            Function<ActorRef<NoticeWatcher.Event>, Behavior<NoticeWatcher.Command>> notices,
-            Observer.Inputs observing,
-            Function<Node, Behavior<MembershipChanger.Command>> changer,
-            GroupActions group,
-            ActorRef<PeersFileWriter.Command> writer,
-            Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand,
-            Optional<LastSnapshots.Saver> snapshots,
-            LocalFiles files,
-            Supplier<Agreement> agreement,
-            Optional<BiFunction<Observation, ClusterView, Comparison>> comparer,
-            Function<Address, Endpoint> endpoints,
-            Executor blocking,
-            MonotonicClock clock,
-            UnaryOperator<Duration> jitter,
-            OpenConditions conditions,
-            RoundListener listener) {}
+    private record Basis(Node self, Contents files, Recheck recheck, Optional<AwsFailure> outage) {
+        Basis during(AwsFailure failure) {
+            return new Basis(self, files, recheck, Optional.of(failure));
+        }
 
-    private final Run run;
-    private final Services services;
-    private final Situation situation;
-    private final Rounds rounds;
-    private final LifecycleHooks hooks;
-    private final LastSnapshots lastSnapshots;
-    private final VoteChecks voteChecks;
-    private final PauseTracker pauses;
-    private final Enactor enactor;
-    private final OwnDataStart ownData;
-    private final Probers probers;
-    private final Instant deadline;
-
-    private Optional<Node> self = Optional.empty();
-    private boolean noticesRead;
-
-    private Optional<Observer> observer = Optional.empty();
-    private long observations;
-    private Optional<Observe> request = Optional.empty();
-    private Memory memory = Memory.blank();
-    private Set<ClusterId> seenEarlier = Set.of();
-    private Recheck recheck = Recheck.NONE;
-    private Optional<Instant> groupMissingSince = Optional.empty();
-
-    private Reconciler(Run run, CompletableFuture<RunResult> result) {
-        super(run.context());
-        this.run = run;
-        this.services = run.services();
-        this.situation = run.situation();
-        Pacing pacing = new Pacing(run.settings(), services.jitter(), run.now());
-        this.rounds = new Rounds(run, pacing, this::onRoundDue, result);
-        this.hooks = new LifecycleHooks(run, rounds, pacing);
-        this.lastSnapshots = new LastSnapshots(run, rounds);
-        this.voteChecks = new VoteChecks(run, rounds);
-        this.pauses = new PauseTracker(run);
-        this.enactor = new Enactor(run, rounds, pacing, hooks, voteChecks);
-        this.ownData = new OwnDataStart(run);
-        this.probers = new Probers(run.context(), services.observing().prober());
-        this.deadline = run.now().plus(run.settings().timeout());
+        Basis withFullProbes() {
+            return new Basis(self, files, Recheck.NONE, outage);
+        }
     }
 
-    /** Starts a run, which completes the result when it ends. */
+    private final ActorContext<Command> context;
+    private final TimerScheduler<Command> timers;
+    private final Environment environment;
+    private final CompletableFuture<RunResult> result;
+    private final Narrator narrator;
+    private final RoundReporter reporter;
+    private final Pacing pacing;
+    private final ActorRef<TimeLimit.Command> timeLimit;
+    private final ActorRef<MetadataReader.Command> metadata;
+    private final ActorRef<GroupScanner.Command> scanner;
+    private final ActorRef<Observer.Command> observer;
+    private final ActorRef<HookKeeper.Command> hookKeeper;
+    private final ActorRef<Enactor.Command> enactor;
+
+    private Reconciler(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            Parts parts,
+            CompletableFuture<RunResult> result) {
+        this.context = context;
+        this.timers = timers;
+        this.environment = parts.environment();
+        this.result = result;
+        this.narrator = new Narrator(environment.settings().mode());
+        this.reporter = new RoundReporter(environment, narrator, parts.conditions(), parts.listener());
+        this.pacing = new Pacing(environment.settings(), parts.jitter(), environment.now());
+        Sources sources = parts.sources();
+        ActorRef<RunResult> atTimeout = context.messageAdapter(RunResult.class, TimedOut::new);
+        this.timeLimit = spawn(TimeLimit.create(environment, atTimeout), "time-limit");
+        this.metadata = spawn(sources.metadataReader(), "metadata-reader");
+        this.scanner = spawn(sources.groupScanner(), "group-scanner");
+        this.observer = spawn(Observer.create(environment, sources, scanner, timeLimit.narrow()), "observer");
+        Workplace workplace = new Workplace(environment, parts.actuators(), context.getSelf(), timeLimit);
+        this.hookKeeper = spawn(HookKeeper.create(workplace, sources.noticeWatcher()), "hook-keeper");
+        this.enactor = spawn(Enactor.create(workplace, hookKeeper, parts.listener()), "enactor");
+    }
+
+    /**
+     * Starts a run, which completes the result when it ends.
+     *
+     * @param seenEarlier the cluster that this process has seen before a reload, so that it forms no other one
+     */
     public static Behavior<Command> create(
-            Services services, Policy policy, ReconcileSettings settings, CompletableFuture<RunResult> result) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            context.watch(services.metadata());
-            context.watch(services.observing().groupScanner());
-            context.watch(services.writer());
-            services.changeCommand().ifPresent(context::watch);
-            Run run = new Run(
-                    services, policy, settings, context, timers, new Narrator(settings.mode()), new Situation());
-            Reconciler reconciler = new Reconciler(run, result);
-            reconciler.begin();
-            return reconciler;
-        }));
-    }
-
-    @Override
-    public Receive<Command> createReceive() {
-        Receive<Command> receive = newReceiveBuilder()
-                // Before the first round. Own data starts after the first three.
-                .onMessage(DiskInspected.class, inspected -> withFiles(inspected.files(), this::onDiskInspected))
-                .onMessage(BriefMetadataRead.class, this::onBriefMetadataRead)
-                .onMessage(BriefScanEnded.class, this::onBriefScanEnded)
-                .onMessage(LateTag.class, this::onLateTag)
-                .onMessage(MetadataRead.class, this::onMetadataRead)
-                .onMessage(NoticesRead.class, this::onNoticesRead)
-                .onMessage(SeenEarlier.class, this::onSeenEarlier)
-                // A round, in its order: observe, decide, act.
-                .onMessage(Observe.class, this::onObserve)
-                .onMessage(RoundDue.class, due -> onRoundDue())
-                .onMessage(LockTried.class, tried -> withFiles(tried.files(), this::onLockTried))
-                .onMessage(TagRead.class, read -> read.reply().fold(this::onTagRead, it -> onAwsFailed(it.failure())))
-                .onMessage(GroupScanned.class, this::onGroupScanned)
-                .onMessage(PeerProbed.class, probed -> observer().onProbed(probed.result()))
-                .onMessage(ProberStopped.class, stopped -> observer().onProberStopped(stopped.peer()))
-                .onMessage(InstancesLookedUp.class, this::onInstancesLookedUp)
-                .onMessage(FilesRead.class, read -> withFiles(read.files(), this::decide))
-                .onMessage(ActionEnded.class, enactor::onActionEnded)
-                // Beside the rounds.
-                .onMessage(HeartbeatDue.class, hooks::onHeartbeatDue)
-                .onMessage(TerminateHookChecked.class, hooks::onTerminateHookChecked)
-                .onMessage(LastSnapshotEnded.class, lastSnapshots::onEnded)
-                .onMessage(MembersCompared.class, voteChecks::onEnded)
-                // The end of the run.
-                .onMessage(Finish.class, finish -> rounds.finish())
-                .onMessage(TimedOut.class, timedOut -> rounds.timeOut())
-                .onSignal(
-                        ChildFailed.class,
-                        failed -> endWithBug(failed.getCause().toString()))
-                .onSignal(
-                        Terminated.class,
-                        actor -> endWithBug(actor.getRef().path().name() + " stopped unexpectedly"))
-                .build();
-        return new ReportingBugs(receive);
-    }
-
-    private Behavior<Command> endWithBug(String what) {
-        return rounds.endRun(RunResult.bug(what));
-    }
-
-    // Before the first round.
-
-    private void begin() {
-        if (!run.isPeriodic()) {
-            run.timers().startSingleTimer(new TimedOut(), run.settings().timeout());
-        }
-        rounds.begin();
-        if (mayStartWithOwnData()) {
-            run.await(run.onDisk(() -> RoundStart.inspect(run)), DiskInspected::new);
-        } else {
-            readMetadata();
-        }
-    }
-
-    private boolean mayStartWithOwnData() {
-        return !situation.settled && !run.isPlan() && run.policy().role() == Role.MEMBER;
-    }
-
-    private Behavior<Command> onDiskInspected(LocalFiles.Contents files) {
-        situation.files = Optional.of(files);
-        return files.dataDirectory().holdsData() ? ownData.askForIdentity(deadline) : readMetadata();
-    }
-
-    private Behavior<Command> onBriefMetadataRead(BriefMetadataRead read) {
-        return read.self().isPresent()
-                ? ownData.askForGroup(read.self().get(), read.deadline())
-                : startWithOwnDataOrAskPeers(Optional.empty());
-    }
-
-    private Behavior<Command> onBriefScanEnded(BriefScanEnded ended) {
-        situation.group = ended.group();
-        return startWithOwnDataOrAskPeers(Optional.of(ended.self()));
-    }
-
-    private Behavior<Command> onLateTag(LateTag late) {
-        situation.group = situation.group.or(() -> Optional.of(late.group()));
-        return this;
-    }
-
-    private Behavior<Command> startWithOwnDataOrAskPeers(Optional<Node> node) {
-        return ownData.decideWithoutPeers(node)
-                .map(decided -> enactor.carryOut(decided, Map.of()))
-                .orElseGet(this::readMetadata);
-    }
-
-    /** Without AWS, etcd can still start with its own data. */
-    private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
-        return situation
-                .files
-                .filter(files -> mayStartWithOwnData())
-                .flatMap(files -> ownData.decideAfter(failure, self))
-                .map(decided -> enactor.carryOut(decided, Map.of()))
-                .orElseGet(() -> rounds.fail(failure));
-    }
-
-    private Behavior<Command> readMetadata() {
-        situation.awaited = Awaited.METADATA;
-        var replyTo = getContext().messageAdapter(MetadataReader.Reply.class, MetadataRead::new);
-        services.metadata().tell(new MetadataReader.Read(replyTo));
-        return Behaviors.same();
-    }
-
-    private Behavior<Command> onMetadataRead(MetadataRead read) {
-        return read.reply().fold(this::onIdentified, this::onUnidentified);
-    }
-
-    private Behavior<Command> onUnidentified(MetadataReader.MetadataFailed failed) {
-        return startWithOwnDataOrFail(new RunResult(ExitCode.METADATA, failed.message()));
-    }
-
-    private Behavior<Command> onIdentified(MetadataReader.Identified identified) {
-        Node node = identified.node();
-        log.info("this node is {} at {} in {}", node.id(), node.address(), node.zone());
-        self = Optional.of(node);
-        situation.instance = Optional.of(node.id());
-        enactor.startChanger(node);
-        // A member reads its notices first: a terminating node must not join.
-        return run.policy().role() == Role.PROXY ? startRound() : hooks.watchNotices();
-    }
-
-    private Behavior<Command> onNoticesRead(NoticesRead read) {
-        hooks.onNoticesRead(self.orElseThrow(), read.event());
-        boolean first = !noticesRead;
-        noticesRead = true;
-        return first ? startRound() : Behaviors.same();
-    }
-
-    private Behavior<Command> onSeenEarlier(SeenEarlier seen) {
-        seenEarlier = Set.of(seen.cluster());
-        return this;
-    }
-
-    // Observe.
-
-    /** The round for the first request has begun with the run. */
-    private Behavior<Command> onObserve(Observe next) {
-        boolean first = request.isEmpty();
-        request = Optional.of(next);
-        run.timers().startSingleTimer(new TimedOut(), run.settings().timeout());
-        return first ? this : startRound();
-    }
-
-    private Behavior<Command> onRoundDue() {
-        return self.isEmpty() ? readMetadata() : startRound();
-    }
-
-    private Behavior<Command> startRound() {
-        rounds.setActivity("observing the group and its peers");
-        hooks.beginRound();
-        if (!rounds.isConverged() || situation.notice.isPresent()) {
-            recheck = Recheck.NONE;
-        }
-        rounds.begin();
-        // Trying the lock again takes no time, so a timeout still names the lock.
-        if (situation.awaited != Awaited.LOCK) {
-            situation.awaited = Awaited.DISK;
-        }
-        // Also loads the current certificates for the probes.
-        return run.await(run.onDisk(RoundStart.after(rounds.observation(), run)::lockAndRead), LockTried::new);
-    }
-
-    private Behavior<Command> onLockTried(Optional<LocalFiles.Contents> files) {
-        if (files.isEmpty()) {
-            situation.awaited = Awaited.LOCK;
-            return rounds.waitFor("another etcd-aws process on this machine");
-        }
-        situation.files = files;
-        boolean needsTag =
-                mayStartWithOwnData() && files.get().dataDirectory().holdsData() && situation.group.isEmpty();
-        return needsTag ? ownData.askForTag(self.orElseThrow()) : observe(Optional.empty());
-    }
-
-    private Behavior<Command> onTagRead(GroupScanner.Scanned scanned) {
-        situation.group = Optional.of(scanned.group());
-        return observe(Optional.empty());
-    }
-
-    private <T> Behavior<Command> withFiles(Completion<T> read, Function<T, Behavior<Command>> next) {
-        return read.fold(next, failure -> {
-            if (failure instanceof LocalFiles.Unusable) {
-                return rounds.fail(new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage())));
-            }
-            log.error("unexpected error while reading local files", failure);
-            return endWithBug(failure.toString());
+            Parts parts, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
+        Behavior<Command> run = Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new Reconciler(context, timers, parts, result).start(seenEarlier)));
+        return Supervisor.of(Command.class, run, bug -> {
+            parts.environment().files().unlock();
+            result.complete(bug);
         });
     }
 
-    /** If AWS has failed in this round, observes the group as it was seen last. */
-    private Behavior<Command> observe(Optional<AwsFailure> withoutAws) {
-        Duration maxAge = run.settings().lookUpMaxAge();
-        var draft = new ObservationDraft(
-                self.orElseThrow(), run.policy(), services.endpoints(), maxAge, memory.withClusters(seenEarlier));
-        observer = Optional.of(new Observer(run, probers, ++observations, draft, recheck));
-        if (withoutAws.isPresent()) {
-            return observer().startWithoutAws(rounds.observation().orElseThrow().group(), withoutAws.get());
+    private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+        ActorRef<T> child = context.spawn(behavior, name);
+        context.watch(child);
+        return child;
+    }
+
+    // Starting: try this node's own data. Otherwise find out which instance this is, and whether it is terminating.
+
+    private Behavior<Command> start(Optional<ClusterId> seenEarlier) {
+        Knowledge known = reporter.begin(Knowledge.atStart(seenEarlier));
+        if (environment.isPlan() || environment.policy().role() == Role.PROXY) {
+            return identify(known);
         }
+        spawn(
+                OwnDataStart.create(environment, metadata, scanner, timeLimit.narrow(), context.getSelf()),
+                "own-data-start");
+        return starting(known);
+    }
+
+    private Behavior<Command> starting(Knowledge known) {
+        return interruptible(known, this::starting)
+                .onMessage(OwnDataRead.class, read -> onOwnDataRead(known.with(read.evidence()), read))
+                .onMessage(MetadataRead.class, read -> onMetadataRead(known, read.reply()))
+                .onMessage(NoticesRead.class, read -> nextRound(known.noticed(read.notice())))
+                .build();
+    }
+
+    private Behavior<Command> onOwnDataRead(Knowledge known, OwnDataRead read) {
+        read.evidence().group().map(HookKeeper.GroupSeen::new).ifPresent(hookKeeper::tell);
+        return read.evidence()
+                .decideWithoutPeers(read.self(), environment)
+                .map(start -> startWithOwnData(known, start))
+                .orElseGet(() -> identify(known));
+    }
+
+    private Behavior<Command> identify(Knowledge known) {
+        timeLimit.tell(Awaited.METADATA);
+        metadata.tell(new MetadataReader.Read(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        return starting(known);
+    }
+
+    private Behavior<Command> onMetadataRead(Knowledge known, MetadataReader.Reply reply) {
+        return reply.fold(
+                identified -> onIdentified(known, identified.node()),
+                failed -> startWithOwnDataOrFail(known, new RunResult(ExitCode.METADATA, failed.message())));
+    }
+
+    private Behavior<Command> onIdentified(Knowledge known, Node self) {
+        narrator.logIdentity(self);
+        if (environment.policy().role() == Role.PROXY) {
+            return nextRound(known.identified(self));
+        }
+        // The first round begins when the notices are read, because a terminating node must not join.
+        hookKeeper.tell(new HookKeeper.WatchNotices(self));
+        return starting(known.identified(self));
+    }
+
+    // Observing: take the lock, read the files, and ask the observer.
+
+    private Behavior<Command> nextRound(Knowledge known) {
+        return known.self().map(self -> lock(reporter.begin(known), self)).orElseGet(() -> identify(known));
+    }
+
+    private Behavior<Command> lock(Knowledge known, Node self) {
+        timeLimit.tell(new TimeLimit.Doing("observing the group and its peers"));
+        timeLimit.tell(Awaited.DISK);
+        hookKeeper.tell(new HookKeeper.RoundBegan());
+        Optional<Observation> last = known.last().map(Decided::seen);
+        context.pipeToSelf(
+                environment.onDisk(() -> new DiskReader(environment).lockAndRead(last)),
+                (files, failure) -> failure == null ? new LockTried(files) : new FilesFailed(failure));
+        return locking(known, self);
+    }
+
+    private Behavior<Command> locking(Knowledge known, Node self) {
+        return interruptible(known, next -> locking(next, self))
+                .onMessage(LockTried.class, tried -> onLockTried(known, self, tried.filesIfLocked()))
+                .build();
+    }
+
+    private Behavior<Command> onLockTried(Knowledge before, Node self, Optional<Contents> files) {
+        if (files.isEmpty()) {
+            timeLimit.tell(Awaited.LOCK);
+            return goOn(before, Outcome.waitFor("another etcd-aws process on this machine"));
+        }
+        Knowledge known = before.withFiles(files.get());
+        Basis basis = new Basis(self, files.get(), known.recheck(), Optional.empty());
+        if (known.ownData().filter(OwnDataEvidence::lacksTag).isEmpty()) {
+            return observe(known, basis);
+        }
+        // An observation also needs EC2. If only EC2 fails, the tag can still forbid a start with own data.
+        timeLimit.tell(Awaited.AWS);
+        var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, TagRead::new);
+        scanner.tell(new GroupScanner.Scan(self, Depth.TAG, replyTo));
+        return observing(known, basis);
+    }
+
+    private Behavior<Command> observe(Knowledge known, Basis basis) {
+        Optional<Group> lastGroup = basis.outage()
+                .flatMap(any -> known.last())
+                .map(last -> last.seen().group());
         // A cluster that needed no change is only checked briefly.
-        return observer().start(rounds.isConverged() ? Depth.LIGHT : Depth.FULL);
+        Depth depth = known.round().followsConverged() ? Depth.LIGHT : Depth.FULL;
+        Examination examination = basis.files().dataDirectory().examination();
+        var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
+        observer.tell(new Observer.Observe(
+                basis.self(), known.memory(), examination, depth, lastGroup, basis.recheck(), replyTo));
+        return observing(known, basis);
     }
 
-    private Observer observer() {
-        return observer.orElseThrow();
+    private Behavior<Command> observing(Knowledge known, Basis basis) {
+        return interruptible(known, next -> observing(next, basis))
+                .onMessage(TagRead.class, read -> onTagRead(known, basis, read.reply()))
+                .onMessage(Observed.class, observed -> onObserved(known, basis, observed.reply()))
+                .build();
     }
 
-    private Behavior<Command> onGroupScanned(GroupScanned scan) {
-        return scan.reply().fold(observer()::onScanned, failed -> onAwsFailed(failed.failure()));
+    private Behavior<Command> onTagRead(Knowledge known, Basis basis, GroupScanner.ScanReply reply) {
+        return reply.fold(
+                scanned -> observe(groupSeen(known, scanned.group()), basis),
+                failed -> onAwsFailed(known, basis, failed.failure()));
     }
 
-    private Behavior<Command> onInstancesLookedUp(InstancesLookedUp lookUp) {
-        return lookUp.reply().fold(observer()::onLookedUp, failed -> onAwsFailed(failed.failure()));
+    private Behavior<Command> onObserved(Knowledge known, Basis basis, Observer.Reply reply) {
+        return reply.fold(
+                found -> review(known, basis, found),
+                cause -> cause instanceof AwsFailure aws
+                        ? onAwsFailed(known, basis, aws)
+                        : fail(known, DiskReader.explain(cause)));
     }
 
-    /** AWS's answers may be delayed, so a group must fail to list this instance for a while before that counts. */
-    private Behavior<Command> onAwsFailed(AwsFailure failure) {
-        if (situation.isInterrupted() && rounds.observation().isPresent()) {
-            String next = "; EC2 terminates this instance within two minutes, so this node uses the last answer";
-            run.narrator().logObstacle(failure.getMessage() + next, run.now());
-            return observe(Optional.of(failure));
-        }
-        boolean missing = failure.kind() == Kind.NOT_IN_GROUP || failure.kind() == Kind.NOT_FOUND;
-        if (missing && !run.isPeriodic()) {
-            Instant since = groupMissingSince.orElseGet(run::now);
-            groupMissingSince = Optional.of(since);
-            Duration confirmAfter = run.policy().confirmAfter();
-            if (Duration.between(since, run.now()).compareTo(confirmAfter) < 0) {
-                String next = "; checking again for " + Describe.duration(confirmAfter)
-                        + ", because the answers of AWS may be delayed";
-                run.narrator().logObstacle(failure.getMessage() + next, run.now());
-                return rounds.waitFor("the group to list this instance");
-            }
-        }
-        return startWithOwnDataOrFail(RunResult.of(failure));
+    private Knowledge groupSeen(Knowledge known, Group group) {
+        hookKeeper.tell(new HookKeeper.GroupSeen(group));
+        return known.withGroup(group);
     }
 
-    // Decide.
+    private Behavior<Command> onAwsFailed(Knowledge before, Basis basis, AwsFailure failure) {
+        Instant now = environment.now();
+        Knowledge known = failure.isUnlisted() ? before.unlistedAt(now) : before;
+        Optional<Instant> unlistedSince = known.unlistedSince().filter(any -> failure.isUnlisted());
+        var outage = new AwsOutage(known.notice(), known.last().isPresent(), unlistedSince, environment.isPeriodic());
+        AwsOutage.Next next = outage.next(now, environment.policy());
+        next.explain(environment.policy()).ifPresent(why -> narrator.logObstacle(failure.getMessage() + why, now));
+        return switch (next) {
+            case USE_LAST_ANSWER -> observe(known, basis.during(failure));
+            case ASK_AGAIN -> goOn(known, Outcome.waitFor("the group to list this instance"));
+            case FAIL -> startWithOwnDataOrFail(known, RunResult.of(failure));
+        };
+    }
 
-    private Behavior<Command> decide(LocalFiles.Contents files) {
-        ObservationDraft draft = observer().draft();
-        Optional<AwsFailure> withoutAws = observer().withoutAws();
-        if (rounds.isFinishing()) {
-            return this;
+    /** The hook keeper adds the latest notice, so that a node that was told to terminate meanwhile does not join. */
+    private Behavior<Command> review(Knowledge known, Basis basis, Observer.Found found) {
+        hookKeeper.tell(new HookKeeper.Review(found.seen()));
+        return reviewing(known, basis, found);
+    }
+
+    private Behavior<Command> reviewing(Knowledge known, Basis basis, Observer.Found found) {
+        return interruptible(known, next -> reviewing(next, basis, found))
+                .onMessage(Reviewed.class, reviewed -> decide(known, basis, found, known.addTo(reviewed.seen())))
+                .build();
+    }
+
+    // Acting: decide, and let the enactor carry the decision out.
+
+    private Behavior<Command> decide(Knowledge before, Basis basis, Observer.Found found, Observation seen) {
+        if (basis.outage().isPresent() && !AwsOutage.isBridged(before.notice())) {
+            return fail(before, RunResult.of(basis.outage().get()));
         }
-        if (withoutAws.isPresent() && !situation.isInterrupted()) {
-            return rounds.fail(RunResult.of(withoutAws.get()));
+        enactor.tell(new Enactor.Observed(seen));
+        Decision decision = Decider.decide(seen, environment.policy());
+        if (!basis.recheck().allows(decision, seen)) {
+            return observe(before, basis.withFullProbes());
         }
-        pauses.read(draft.group());
-        // Includes a notice that arrived during the observation, so that a terminating node does not join first.
-        Observation seen = draft.finish(run.now(), files, situation);
-        hooks.observed(seen);
-        lastSnapshots.observed(seen);
-        voteChecks.observed(seen);
-        pauses.observed(seen);
-        Decision decided = Decider.decide(seen, run.policy());
-        if (!recheck.allows(decided, seen)) {
-            recheck = Recheck.NONE;
-            return observe(withoutAws);
-        }
-        recheck = Recheck.after(rounds.number(), seen, decided);
-        groupMissingSince = Optional.empty();
-        situation.group = Optional.of(seen.group());
-        memory = draft.memory().with(draft.memory().periodic().withDecision(decided, run.now()));
-        run.narrator().logObservation(seen);
-        rounds.decided(seen, decided);
-        if (request.isPresent()) {
-            // A command decides on each observation alone, so no answer of this round may reach the next one.
-            memory = Memory.blank();
-            rounds.forget();
-            run.timers().cancelAll();
-            request.get().answer().complete(seen);
-            return this;
-        }
-        if (run.isPlan()) {
+        List<Condition> conditions = reporter.observed(seen, basis.files());
+        Knowledge known = before.decided(seen, decision, conditions, found.memory());
+        timeLimit.tell(new TimeLimit.Decided(decision));
+        hookKeeper.tell(new HookKeeper.Decided(seen.group(), decision));
+        if (environment.isPlan()) {
             // A plan only waits for time to pass, so that it can show what happens then.
-            boolean early = decided instanceof Wait wait && wait.until() == Until.TIME_PASSES;
-            return early ? rounds.waitFor("time to pass") : rounds.endRun(RunResult.planned(decided));
+            boolean early = decision instanceof Wait wait && wait.until() == Until.TIME_PASSES;
+            return early ? goOn(known, Outcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
         }
-        Duration left = Duration.between(run.now(), deadline);
-        run.narrator().logDecision(decided, run.now(), run.isPeriodic() ? Optional.empty() : Optional.of(left));
-        return enactor.carryOut(decided, draft.asked());
+        reporter.decided(decision);
+        enactor.tell(new Enactor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
+        return acting(known);
     }
 
-    /** Ends the run with the cause if a handler throws. Otherwise the operator would only learn that an actor has stopped. */
-    private final class ReportingBugs extends Receive<Command> {
-        private final Receive<Command> receive;
+    /** Without AWS, etcd can still start with its own data. */
+    private Behavior<Command> startWithOwnDataOrFail(Knowledge known, RunResult failure) {
+        return known.ownData()
+                .flatMap(evidence -> evidence.decideAfter(failure, known.self(), environment))
+                .map(start -> startWithOwnData(known, start))
+                .orElseGet(() -> fail(known, failure));
+    }
 
-        ReportingBugs(Receive<Command> receive) {
-            this.receive = receive;
-        }
+    private Behavior<Command> startWithOwnData(Knowledge known, OwnDataEvidence.Start start) {
+        reporter.decided(start);
+        timeLimit.tell(new TimeLimit.Decided(start.decision()));
+        enactor.tell(new Enactor.StartWithOwnData(start, replyToAction()));
+        return acting(known);
+    }
 
-        @Override
-        public Behavior<Command> receiveMessage(Command message) throws Exception {
-            try {
-                return receive.receiveMessage(message);
-            } catch (RuntimeException e) {
-                log.error("unexpected error in a round", e);
-                return endWithBug(e.toString());
-            }
-        }
+    private ActorRef<Outcome> replyToAction() {
+        return context.messageAdapter(Outcome.class, Acted::new);
+    }
 
-        @Override
-        public Behavior<Command> receiveSignal(Signal signal) throws Exception {
-            return receive.receiveSignal(signal);
+    private Behavior<Command> acting(Knowledge known) {
+        return anyState(known, this::acting)
+                .onMessage(Acted.class, acted -> acted.outcome().fold(it -> goOn(known, it), it -> fail(known, it)))
+                .onMessage(Finish.class, finish -> acting(known.finishing()))
+                .build();
+    }
+
+    // Waiting: end the round, and pause until the next one.
+
+    private Behavior<Command> goOn(Knowledge known, Outcome.GoOn outcome) {
+        outcome.obstacle().ifPresent(why -> narrator.logObstacle(why, environment.now()));
+        if (outcome.ending().isWait()) {
+            timeLimit.tell(new TimeLimit.Doing(outcome.result()));
         }
+        Knowledge after = known.after(outcome.ending());
+        Duration pause = pacing.after(outcome.ending(), after.settled(), environment.now());
+        return endRound(after, outcome, after.untilHeartbeatAtMost(pause));
+    }
+
+    /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */
+    private Behavior<Command> fail(Knowledge known, RunResult failure) {
+        if (!environment.isPeriodic()) {
+            return end(known, failure);
+        }
+        Duration pause = known.untilHeartbeatAtMost(pacing.after(Ending.FAILED, known.settled(), environment.now()));
+        narrator.logFailure(failure.message(), pause, environment.now());
+        return endRound(known.after(Ending.FAILED), Outcome.goOn(Ending.FAILED, failure.message()), pause);
+    }
+
+    private Behavior<Command> endRound(Knowledge known, Outcome.GoOn outcome, Duration usualPause) {
+        Duration pause = known.round().urgent() ? Duration.ZERO : usualPause;
+        environment.files().unlock();
+        reporter.ended(known, outcome, pause);
+        if (known.round().finishing()) {
+            return draining(known);
+        }
+        if (pause.isZero()) {
+            return nextRound(known);
+        }
+        timers.startSingleTimer(new RoundDue(), pause);
+        return waiting(known);
+    }
+
+    private Behavior<Command> waiting(Knowledge known) {
+        if (known.round().urgent()) {
+            timers.startSingleTimer(new RoundDue(), Duration.ZERO);
+        }
+        return interruptible(known, this::waiting)
+                .onMessage(RoundDue.class, due -> nextRound(known))
+                .build();
+    }
+
+    // The end of the run.
+
+    private Behavior<Command> draining(Knowledge known) {
+        timers.cancelAll();
+        enactor.tell(new Enactor.Drain());
+        return Supervisor.escalating(Command.class)
+                .onMessage(Drained.class, drained -> end(known, new RunResult(ExitCode.DONE, "stopped")))
+                .onAnyMessage(late -> Behaviors.same())
+                .build();
+    }
+
+    private Behavior<Command> onTimedOut(Knowledge known, RunResult timeout) {
+        Optional<Decision> planned = known.last().map(Decided::decision).filter(any -> environment.isPlan());
+        return end(known, planned.map(RunResult::planned).orElse(timeout));
+    }
+
+    private Behavior<Command> end(Knowledge known, RunResult end) {
+        environment.files().unlock();
+        result.complete(end.with(known.last().map(Decided::seen), known.last().map(Decided::decision)));
+        return Behaviors.stopped();
+    }
+
+    // What all states have in common.
+
+    /** The handlers that every state of a run has. After news, {@code stay} enters the same state with the new knowledge. */
+    private BehaviorBuilder<Command> anyState(Knowledge known, Function<Knowledge, Behavior<Command>> stay) {
+        return Supervisor.escalating(Command.class)
+                .onMessage(LateGroup.class, late -> stay.apply(groupSeen(known, late.group())))
+                .onMessage(NoticeChanged.class, changed -> stay.apply(known.noticed(changed.notice())))
+                .onMessage(TagAnswered.class, answered -> stay.apply(known.tagAnswered(answered.refusal())))
+                .onMessage(VotesChecked.class, checked -> stay.apply(known.votesChecked(checked.check())))
+                .onMessage(DecideSoon.class, soon -> stay.apply(known.urgent()))
+                .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
+                .onMessage(TimedOut.class, timedOut -> onTimedOut(known, timedOut.result()));
+    }
+
+    /** The handlers of a state that changes nothing, so that a request to finish need not wait for its end. */
+    private BehaviorBuilder<Command> interruptible(Knowledge known, Function<Knowledge, Behavior<Command>> stay) {
+        return anyState(known, stay).onMessage(Finish.class, finish -> draining(known));
     }
 }

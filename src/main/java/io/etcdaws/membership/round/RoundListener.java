@@ -4,7 +4,7 @@ import io.etcdaws.membership.report.Audit;
 import java.time.Instant;
 import java.util.List;
 
-/** Is notified of rounds, on the reconciler's thread. Must not block or fail. */
+/** Is notified of rounds, by one actor at a time. Must not block or fail. */
 @FunctionalInterface
 public interface RoundListener {
     RoundListener NONE = all(List.of());

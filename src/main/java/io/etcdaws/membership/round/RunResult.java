@@ -34,6 +34,10 @@ public record RunResult(
         return outcome.toString();
     }
 
+    RunResult with(Optional<Observation> seen, Optional<Decision> decided) {
+        return new RunResult(exitCode, outcome, seen, decided);
+    }
+
     static RunResult planned(Decision decision) {
         return new RunResult(ExitCode.DONE, "planned: " + decision.summary());
     }

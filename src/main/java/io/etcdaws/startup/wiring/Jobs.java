@@ -26,8 +26,8 @@ import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.report.Interventions;
-import io.etcdaws.membership.round.LastSnapshots;
 import io.etcdaws.membership.round.LocalFiles;
+import io.etcdaws.membership.round.Parts.SnapshotSaver;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.model.Agreement;
@@ -154,7 +154,7 @@ public final class Jobs implements RoundListener {
     }
 
     /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */
-    public Optional<LastSnapshots.Saver> lastSnapshots(Parts parts) {
+    public Optional<SnapshotSaver> lastSnapshots(Parts parts) {
         return parts.settings()
                 .snapshots()
                 .location()

@@ -96,7 +96,8 @@ final class PeriodicAssembly implements Jobs.Reports {
             PeriodicMode.Parts parts = new PeriodicMode.Parts(
                     overrides.file(),
                     () -> Settings.load(overrides, environment),
-                    (current, outcome) -> periodic.configure(context, current).reconciler(outcome),
+                    (current, seenEarlier, outcome) ->
+                            periodic.configure(context, current).reconciler(seenEarlier, outcome),
                     periodic.jobs::stop,
                     periodic.status::problem,
                     blocking);

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -59,19 +58,26 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     private record JobsEnded() implements Command {}
 
+    /** Configures the jobs and creates the reconciler. It is called in this actor. */
+    @FunctionalInterface
+    public interface Runs {
+        /** The cluster is the one that an earlier reconciler of this process has seen. */
+        Behavior<Reconciler.Command> create(
+                Settings settings, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result);
+    }
+
     /**
      * The collaborators.
      *
      * @param file the configuration file, if there is one
      * @param load throws {@link ConfigurationException}
-     * @param run configures the jobs and creates the reconciler. It is called in this actor
      * @param stopJobs its result is complete when they have finished
      * @param problem receives the problem of an invalid configuration; empty when it is valid again
      */
     public record Parts(
             Optional<Path> file,
             Supplier<Settings> load,
-            BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> run,
+            Runs run,
             Supplier<CompletionStage<?>> stopJobs,
             Consumer<Optional<String>> problem,
             Executor blocking) {}
@@ -126,7 +132,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         outcome = new CompletableFuture<>();
         Behavior<Reconciler.Command> reconciler;
         try {
-            reconciler = parts.run().apply(settings, outcome);
+            reconciler = parts.run().create(settings, clusterSeen, outcome);
         } catch (RuntimeException e) {
             // Reports the failure itself, not only that the system has stopped.
             result.completeExceptionally(e);
@@ -249,7 +255,6 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                     .observation()
                     .flatMap(last -> last.continuity().clusterSeen()));
             run = startReconciler();
-            clusterSeen.map(Reconciler.SeenEarlier::new).ifPresent(run::tell);
             return this;
         }
         runEnded = true;

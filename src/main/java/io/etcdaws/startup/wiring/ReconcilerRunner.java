@@ -16,6 +16,7 @@ import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -48,7 +49,7 @@ public final class ReconcilerRunner {
                             system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
                             rounds,
                             new OpenConditions())
-                    .reconciler(result);
+                    .reconciler(Optional.empty(), result);
         });
         return run(settings.start(reconciler), new Reconciler.Finish(), false, result);
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.backup.rules.usage.Contents;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
@@ -32,7 +33,22 @@ final class FakeFiles implements LocalFiles {
     int trials;
     boolean unforeseen;
     boolean lockedByAnother;
+    boolean locked;
     final List<String> done = new ArrayList<>();
+
+    /** What an examination finds of an etcd that one-shot mode has started, or has not. */
+    static Examination startedByOnce(boolean byOnce) {
+        return new Examination(
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                0,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                byOnce,
+                Optional.empty());
+    }
 
     @Override
     public Contents read() throws Unusable {
@@ -75,11 +91,14 @@ final class FakeFiles implements LocalFiles {
 
     @Override
     public boolean tryLock() {
-        return !lockedByAnother;
+        locked = !lockedByAnother;
+        return locked;
     }
 
     @Override
-    public void unlock() {}
+    public void unlock() {
+        locked = false;
+    }
 
     @Override
     public void claim(InstanceId instance) {

@@ -94,7 +94,7 @@ class JobIsolationTest extends PeriodicFixture {
         scanned(leaving);
         expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
         for (int beat = 0; beat < 2; beat++) {
-            pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+            pass(HookKeeper.BETWEEN_HEARTBEATS);
             groupActions.asked("hold TERMINATING").complete("held");
         }
     }
@@ -111,7 +111,7 @@ class JobIsolationTest extends PeriodicFixture {
                 new PeriodicMode.Parts(
                         Optional.empty(),
                         () -> savingIn("file:///second"),
-                        (settings, outcome) -> {
+                        (settings, seenEarlier, outcome) -> {
                             faulty.jobs.configure(context, faulty.parts(settings, clock));
                             return reconciler(Mode.PERIODIC, faulty.jobs, outcome);
                         },

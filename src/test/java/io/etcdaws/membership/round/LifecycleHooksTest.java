@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Calls;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
@@ -59,7 +58,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
         // The next round never ends.
         for (int beat = 0; beat < 2; beat++) {
-            pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+            pass(HookKeeper.BETWEEN_HEARTBEATS);
             expectHeartbeat();
         }
     }
@@ -156,7 +155,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         expectHeartbeat();
         saves.next().answer().completeExceptionally(new IOException("the bucket is gone"));
 
-        pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+        pass(HookKeeper.BETWEEN_HEARTBEATS);
         scanned(shutDown);
         expectHeartbeat();
         assertTrue(last().decision().orElseThrow().fix().toString().contains("the bucket is gone"));
@@ -176,16 +175,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         });
         converged();
         files.data = Lines.data("member 1 of c1 written-on a");
-        files.found = new Examination(
-                Optional.empty(),
-                Optional.empty(),
-                0,
-                0,
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                true,
-                Optional.empty());
+        files.found = FakeFiles.startedByOnce(true);
         files.stoppedRevision = OptionalLong.of(7);
         files.done.clear();
         noticed(Notice.Kind.TERMINATING);

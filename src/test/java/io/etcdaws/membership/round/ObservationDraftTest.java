@@ -25,87 +25,35 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
-import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which requests a round makes, and how it uses the answers. */
+/** Tests which instances an observation looks up, and how it uses the answers. */
 class ObservationDraftTest {
     private static final Group GROUP = group(instance(1), instance(2));
 
+    private static final Duration MAX_AGE = Duration.ofSeconds(5);
+
     private Memory memory = Memory.blank();
-    private final ObservationDraft draft = draft(Role.MEMBER, Memory.blank());
 
-    private static ObservationDraft draft(Role role, Memory memory) {
-        return new ObservationDraft(SELF, Samples.policy(role, true), Samples::endpoint, Duration.ofSeconds(5), memory);
+    private static ObservationDraft draft(Role role, Memory memory, Instant at, Map<Address, PeerState> peers) {
+        return new ObservationDraft(
+                SELF, Samples.policy(role, true), memory.withScan(GROUP, at), GROUP, peers, Optional.empty());
     }
 
-    private static List<String> hosts(List<Endpoint> endpoints) {
-        return endpoints.stream().map(endpoint -> endpoint.address().host()).toList();
-    }
-
-    @Test
-    void asksThisNodeAndEveryInstanceThatIsNotTerminated() {
-        Group group = group(
-                instance(1),
-                instance("i-0000000b", "10.0.0.2", "Terminating:Wait", InstanceState.RUNNING),
-                instance("i-0000000c", "10.0.0.3", "Terminating", InstanceState.TERMINATED),
-                instance("i-0000000d", "10.0.0.4", "Warmed:Stopped", InstanceState.STOPPED));
-        assertEquals(List.of("10.0.0.1", "10.0.0.2", "10.0.0.4"), hosts(draft.scanned(group, T0)));
-    }
-
-    @Test
-    void asksThisNodeThoughTheGroupDoesNotHoldIt() {
-        assertEquals(List.of("10.0.0.1", "10.0.0.2"), hosts(draft.scanned(group(instance(2)), T0)));
-    }
-
-    @Test
-    void aProxyDoesNotAskItself() {
-        List<Endpoint> asked = draft(Role.PROXY, Memory.blank()).scanned(group(instance(2)), T0);
-        assertEquals(List.of("10.0.0.2"), hosts(asked));
-    }
-
-    @Test
-    void asksEveryUrlOfAMember() {
-        var urls = List.of(PeerUrl.parse("http://10.0.0.3:2380"), PeerUrl.parse("http://etcd-c.example:2380"));
-        Member two = new Member(C.id(), C.name(), urls, List.of(), false);
-        draft.scanned(GROUP, T0);
-        assertEquals(List.of("10.0.0.3", "etcd-c.example"), hosts(draft.probed(address(1), serving(1, A, two))));
-    }
-
-    @Test
-    void asksAMemberOutsideTheGroupAtTheClientUrlOfItsHost() {
-        Endpoint asked = outside("http://127.0.0.1:2379", "https://10.0.0.3:4001");
-        assertEquals(new Endpoint(address(3), "https://10.0.0.3:4001", "http://10.0.0.3:2380"), asked);
-    }
-
-    /** Such URLs may lead to this node's own etcd or to a load balancer, where another member may answer. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {"http://localhost:2379", "http://0.0.0.0:2379", "http://etcd.example.com:2379", "not a URL"})
-    void asksAtNoOtherHost(String clientUrl) {
-        assertEquals("http://10.0.0.3:2379", outside(clientUrl).clientUrl());
-    }
-
-    private Endpoint outside(String... clientUrls) {
-        draft.scanned(GROUP, T0);
-        return draft.probed(address(1), serving(1, A, member(3, "i-0000000c", "http://10.0.0.3:2380", clientUrls)))
-                .get(0);
+    private static ObservationDraft draft(Role role, int peer, PeerState state) {
+        return draft(role, Memory.blank(), T0, Map.of(address(peer), state));
     }
 
     @Test
@@ -117,37 +65,30 @@ class ObservationDraftTest {
 
     @Test
     void aClusterElsewhereDoesNotBelongToTheGroup() {
-        draft.scanned(GROUP, T0);
-        draft.probed(address(3), serving(1, A));
+        ObservationDraft draft = draft(Role.MEMBER, 3, serving(1, A));
         assertEquals(Optional.empty(), finish(draft, T0).continuity().clusterSeen());
     }
 
     private static Observation finish(ObservationDraft draft, Instant now) {
-        return draft.finish(now, new FakeFiles().inspect(), new Situation());
-    }
-
-    @Test
-    void aListIsNotFollowedWithoutEnd() {
-        Member[] many = new Member[400];
-        Arrays.setAll(many, i -> member(i + 10, "", "http://10.1." + i / 200 + "." + (i % 200 + 1) + ":2380"));
-        draft.scanned(GROUP, T0);
-        assertEquals(248, draft.probed(address(1), serving(1, many)).size());
+        return draft.finish(now, new FakeFiles().inspect(), Optional.empty()).seen();
     }
 
     @Test
     void looksUpOnlyWhatTheGroupDoesNotHold() {
-        draft.scanned(GROUP, T0);
-        draft.probed(
-                address(1),
+        ObservationDraft draft = draft(
+                Role.MEMBER,
+                1,
                 serving(1, A, C, member(4, "", "http://10.0.0.4:2380"), member(5, "etcd9", "http://10.0.0.2:2380")));
-        assertEquals(new LookUps(Set.of(new InstanceId("i-0000000c")), Set.of(address(4))), draft.lookUpsNeeded(T0));
+        assertEquals(
+                new LookUps(Set.of(new InstanceId("i-0000000c")), Set.of(address(4))),
+                draft.lookUpsNeeded(T0, MAX_AGE));
     }
 
     @Test
     void matchesAMemberByAnAliasOfItsInstance() {
-        draft.scanned(GROUP, T0);
-        draft.probed(address(1), serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
-        assertTrue(draft.lookUpsNeeded(T0).isEmpty());
+        ObservationDraft draft =
+                draft(Role.MEMBER, 1, serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
+        assertTrue(draft.lookUpsNeeded(T0, MAX_AGE).isEmpty());
         Sighting sighting = finish(draft, T0).sightings().get(new MemberId(5));
         assertEquals(
                 Sighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0), sighting);
@@ -155,27 +96,26 @@ class ObservationDraftTest {
 
     @Test
     void aProxyLooksUpNothing() {
-        ObservationDraft proxy = draft(Role.PROXY, Memory.blank());
-        proxy.scanned(GROUP, T0);
-        proxy.probed(address(2), serving(1, A, C));
-        assertTrue(proxy.lookUpsNeeded(T0).isEmpty());
+        ObservationDraft proxy = draft(Role.PROXY, 2, serving(1, A, C));
+        assertTrue(proxy.lookUpsNeeded(T0, MAX_AGE).isEmpty());
         assertEquals(Set.of(new MemberId(1)), finish(proxy, T0).sightings().keySet());
     }
 
     /** A round in which C is outside the group. EC2 has not answered if {@code found} is null. */
     private Observation round(int second, @Nullable Map<InstanceId, Instance> found, PeerState... peers) {
-        ObservationDraft round = draft(Role.MEMBER, memory);
         Instant now = T0.plusSeconds(second);
-        round.scanned(GROUP, now);
+        Map<Address, PeerState> states = new HashMap<>();
         for (int i = 0; i < peers.length; i++) {
-            round.probed(address(i + 1), peers[i]);
+            states.put(address(i + 1), peers[i]);
         }
-        if (!round.lookUpsNeeded(now).isEmpty() && found != null) {
-            round.lookedUp(new Instances(found, Map.of()), now);
+        ObservationDraft round = draft(Role.MEMBER, memory, now, states);
+        LookUps needed = round.lookUpsNeeded(now, MAX_AGE);
+        if (!needed.isEmpty() && found != null) {
+            round = round.lookedUp(needed, new Instances(found, Map.of()), now);
         }
-        Observation observation = finish(round, now);
-        memory = round.memory();
-        return observation;
+        ObservationDraft.Finished finished = round.finish(now, new FakeFiles().inspect(), Optional.empty());
+        memory = finished.memory();
+        return finished.seen();
     }
 
     private @Nullable Sighting sightingOfC(int second, @Nullable Map<InstanceId, Instance> found) {

@@ -1,5 +1,12 @@
 package io.etcdaws.membership.round;
 
+import static io.etcdaws.membership.round.Outcome.Ending.CONFLICT;
+import static io.etcdaws.membership.round.Outcome.Ending.CONVERGED;
+import static io.etcdaws.membership.round.Outcome.Ending.FAILED;
+import static io.etcdaws.membership.round.Outcome.Ending.PROGRESS;
+import static io.etcdaws.membership.round.Outcome.Ending.REFUSED;
+import static io.etcdaws.membership.round.Outcome.Ending.SETTLING;
+import static io.etcdaws.membership.round.Outcome.Ending.WAITING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.platform.config.Defaults;
@@ -31,55 +38,55 @@ class PacingTest {
 
     @Test
     void aNodeWhoseEtcdStartsWithTheFileLooksSoonAndThenLessOften() {
-        assertEquals(Duration.ofMillis(500), pacing.settling());
-        assertEquals(Duration.ofMillis(750), pacing.whileWaiting(true, START));
-        assertEquals(INTERVAL, twentieth(pacing::settling));
+        assertEquals(Duration.ofMillis(500), pacing.after(SETTLING, true, START));
+        assertEquals(Duration.ofMillis(750), pacing.after(WAITING, true, START));
+        assertEquals(INTERVAL, twentieth(() -> pacing.after(SETTLING, true, START)));
         assertEquals(
                 Duration.ofMillis(200),
-                pacing(Mode.PERIODIC, Duration.ofMillis(200)).settling());
+                pacing(Mode.PERIODIC, Duration.ofMillis(200)).after(SETTLING, true, START));
     }
 
     @Test
     void aNodeThatWaitsForItsFileLooksWithinMoments() {
-        assertEquals(Duration.ofMillis(100), pacing.whileWaiting(false, START));
-        assertEquals(Duration.ofMillis(150), pacing.whileWaiting(false, START));
+        assertEquals(Duration.ofMillis(100), pacing.after(WAITING, false, START));
+        assertEquals(Duration.ofMillis(150), pacing.after(WAITING, false, START));
     }
 
     @Test
     void aNodeThatHasWaitedForLongAsksLessOften() {
         Instant late = START.plus(Defaults.RECONCILE.build().timeout()).plusMillis(1);
-        assertEquals(INTERVAL, pacing.whileWaiting(false, late));
-        assertEquals(Duration.ofMillis(100), pacing(Mode.ONCE, INTERVAL).whileWaiting(false, late));
+        assertEquals(INTERVAL, pacing.after(WAITING, false, late));
+        assertEquals(Duration.ofMillis(100), pacing(Mode.ONCE, INTERVAL).after(WAITING, false, late));
     }
 
     @Test
     void pausesAfterFailuresGrowUpToAFewIntervalsUntilARoundSucceeds() {
-        assertEquals(Duration.ofSeconds(2), pacing.afterFailure());
-        assertEquals(Duration.ofSeconds(3), pacing.afterFailure());
-        assertEquals(INTERVAL.multipliedBy(4), twentieth(pacing::afterFailure));
-        pacing.regular();
-        assertEquals(Duration.ofSeconds(2), pacing.afterFailure());
+        assertEquals(Duration.ofSeconds(2), pacing.after(FAILED, true, START));
+        assertEquals(Duration.ofSeconds(3), pacing.after(FAILED, true, START));
+        assertEquals(INTERVAL.multipliedBy(4), twentieth(() -> pacing.after(FAILED, true, START)));
+        pacing.after(CONVERGED, true, START);
+        assertEquals(Duration.ofSeconds(2), pacing.after(FAILED, true, START));
     }
 
     @Test
     void failuresWaitNoLongerThanAFewShortIntervals() {
         Pacing brisk = pacing(Mode.PERIODIC, Duration.ofMillis(200));
-        assertEquals(Duration.ofMillis(800), brisk.afterFailure());
-        assertEquals(Duration.ofMillis(800), brisk.afterFailure());
+        assertEquals(Duration.ofMillis(800), brisk.after(FAILED, true, START));
+        assertEquals(Duration.ofMillis(800), brisk.after(FAILED, true, START));
     }
 
     @Test
     void refusalsAndConflictsRestLongEnoughForEtcdToSettle() {
-        assertEquals(Duration.ofSeconds(2), pacing.afterRefusal());
-        assertEquals(Duration.ofSeconds(3), pacing.afterConflict(true));
-        assertEquals(Duration.ofMillis(100), pacing.afterConflict(false));
-        pacing.madeProgress();
-        assertEquals(Duration.ofSeconds(2), pacing.afterRefusal());
+        assertEquals(Duration.ofSeconds(2), pacing.after(REFUSED, true, START));
+        assertEquals(Duration.ofSeconds(3), pacing.after(CONFLICT, true, START));
+        assertEquals(Duration.ofMillis(100), pacing.after(CONFLICT, false, START));
+        pacing.after(PROGRESS, true, START);
+        assertEquals(Duration.ofSeconds(2), pacing.after(REFUSED, true, START));
     }
 
     @Test
     void theRegularIntervalIsJittered() {
         Pacing jittered = new Pacing(settings(Mode.PERIODIC, INTERVAL), pause -> pause.plusMillis(7), START);
-        assertEquals(INTERVAL.plusMillis(7), jittered.regular());
+        assertEquals(INTERVAL.plusMillis(7), jittered.after(CONVERGED, true, START));
     }
 }

@@ -28,12 +28,16 @@ import io.etcdaws.membership.peersfile.PeersFileWriter.Result;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Status;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Write;
 import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.model.Agreement;
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
@@ -45,15 +49,19 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 
@@ -84,7 +92,7 @@ abstract class ReconcilerFixture {
     final TestProbe<PeersFileWriter.Command> writer = OneThread.KIT.createTestProbe();
     final FakeGroupActions groupActions = new FakeGroupActions();
     final TestProbe<ChangeCommandRunner.Command> changeCommand = OneThread.KIT.createTestProbe();
-    private final List<ActorRef<Reconciler.Command>> runs = new ArrayList<>();
+    private final List<ActorRef<?>> actors = new ArrayList<>();
     final List<Round> rounds = new ArrayList<>();
     final List<Audit> audits = new ArrayList<>();
     final FakePeers etcd = new FakePeers();
@@ -92,9 +100,12 @@ abstract class ReconcilerFixture {
 
     Executor disk = Runnable::run;
     boolean readsNotices = true;
-    boolean breakingChanger;
+    final Set<TestProbe<?>> crashing = new HashSet<>();
+    final Set<TestProbe<?>> stopping = new HashSet<>();
+    Optional<ClusterId> seenEarlier = Optional.empty();
+    Optional<BiFunction<Observation, ClusterView, Comparison>> comparer = Optional.empty();
     boolean withChangeCommand;
-    Optional<LastSnapshots.Saver> snapshots = Optional.empty();
+    Optional<Parts.SnapshotSaver> snapshots = Optional.empty();
 
     ActorRef<NoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
@@ -102,7 +113,7 @@ abstract class ReconcilerFixture {
             peer -> PeerProber.create(etcd.client(), peer, PROBE_TIMEOUT);
     Function<Address, Endpoint> endpoints = Samples::endpoint;
 
-    private final RoundListener listener = new RoundListener() {
+    final RoundListener listener = new RoundListener() {
         @Override
         public void ended(Round round) {
             rounds.add(round);
@@ -118,22 +129,32 @@ abstract class ReconcilerFixture {
 
     @AfterEach
     void stop() {
-        runs.forEach(OneThread.KIT::stop);
+        actors.forEach(OneThread.KIT::stop);
     }
 
     /** Starts a run; nobody has answered anything yet. */
     ActorRef<Reconciler.Command> spawn(Mode mode) {
-        runs.add(OneThread.KIT.spawn(reconciler(mode, RoundListener.NONE, new CompletableFuture<>() {
+        return spawn(reconciler(mode, RoundListener.NONE, result()));
+    }
+
+    /** A result that is added to {@link #outcomes} each time that it is completed. */
+    CompletableFuture<RunResult> result() {
+        return new CompletableFuture<>() {
             @Override
             public boolean complete(RunResult outcome) {
                 outcomes.add(outcome);
                 return super.complete(outcome);
             }
-        })));
-        return runs.get(runs.size() - 1);
+        };
     }
 
     Behavior<Reconciler.Command> reconciler(Mode mode, RoundListener other, CompletableFuture<RunResult> result) {
+        RoundListener both = RoundListener.all(List.of(listener, other));
+        Parts parts = new Parts(environment(mode), sources(), actuators(), pause -> pause, new OpenConditions(), both);
+        return Reconciler.create(parts, seenEarlier, result);
+    }
+
+    Environment environment(Mode mode) {
         Policy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
         ReconcileSettings settings = Defaults.RECONCILE
                 .with("mode", mode)
@@ -145,8 +166,12 @@ abstract class ReconcilerFixture {
                 .with("refusalDelayMax", REFUSAL_DELAY)
                 .with("refusals", REFUSALS)
                 .build();
-        Reconciler.Services services = new Reconciler.Services(
-                metadata.ref(),
+        return new Environment(policy, settings, clock, files, work -> disk.execute(work), () -> Agreement.UNKNOWN);
+    }
+
+    Parts.Sources sources() {
+        return new Parts.Sources(
+                playedBy(metadata),
                 subscriber -> {
                     notices = subscriber;
                     if (readsNotices) {
@@ -154,28 +179,38 @@ abstract class ReconcilerFixture {
                     }
                     return Behaviors.empty();
                 },
-                new Observer.Inputs(aws.ref(), peer -> probers.apply(peer)),
-                self -> Behaviors.receiveMessage(message -> {
-                    if (breakingChanger) {
-                        throw new IllegalStateException("unforeseen");
-                    }
-                    changer.ref().tell(message);
-                    return Behaviors.same();
-                }),
+                playedBy(aws),
+                peer -> probers.apply(peer),
+                address -> endpoints.apply(address));
+    }
+
+    Parts.Actuators actuators() {
+        return new Parts.Actuators(
+                playedBy(writer),
+                Props.empty(),
+                withChangeCommand ? Optional.of(playedBy(changeCommand)) : Optional.empty(),
+                self -> playedBy(changer),
+                comparer,
                 groupActions,
-                writer.ref(),
-                withChangeCommand ? Optional.of(changeCommand.ref()) : Optional.empty(),
-                snapshots,
-                files,
-                () -> Agreement.UNKNOWN,
-                Optional.empty(),
-                address -> endpoints.apply(address),
-                work -> disk.execute(work),
-                clock,
-                pause -> pause,
-                new OpenConditions(),
-                RoundListener.all(List.of(listener, other)));
-        return Reconciler.create(services, policy, settings, result);
+                snapshots);
+    }
+
+    /** An actor that passes its messages on to the test, unless the test has made it crash or stop. */
+    private <T> Behavior<T> playedBy(TestProbe<T> probe) {
+        return Behaviors.receiveMessage(message -> {
+            if (crashing.contains(probe)) {
+                throw new IllegalStateException("unforeseen");
+            }
+            probe.ref().tell(message);
+            return stopping.contains(probe) ? Behaviors.stopped() : Behaviors.same();
+        });
+    }
+
+    /** Starts an actor, and stops it after the test. */
+    <T> ActorRef<T> spawn(Behavior<T> behavior) {
+        ActorRef<T> actor = OneThread.KIT.spawn(behavior);
+        actors.add(actor);
+        return actor;
     }
 
     /** Starts a run and answers its metadata request. */

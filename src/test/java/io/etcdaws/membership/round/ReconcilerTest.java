@@ -8,12 +8,10 @@ import static io.etcdaws.Samples.member;
 import static io.etcdaws.Samples.serving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.change.MembershipChanger.Apply;
-import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
@@ -24,7 +22,6 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.MembershipChange.Add;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.etcd.InitialCluster.State;
@@ -37,9 +34,7 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,6 +118,17 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
+    void formsNoClusterIfThisProcessHasSeenOneBeforeAReload() {
+        seenEarlier = Optional.of(Samples.CLUSTER);
+        Group group = alone();
+        start(group);
+        pass(STABLE_MARGIN);
+        scanned(group);
+        assertEquals(2, rounds.size());
+        writer.expectNoMessage(Duration.ZERO);
+    }
+
+    @Test
     void endsIfTheMetadataCannotBeRead() {
         spawn(Mode.ONCE);
         metadataFails();
@@ -136,39 +142,6 @@ class ReconcilerTest extends ReconcilerFixture {
         start();
         assertEnded(ExitCode.CONFIGURATION, "ca.pem holds no certificate");
         aws.expectNoMessage(Duration.ZERO);
-    }
-
-    @Test
-    void anUnforeseenFailureToReadFilesIsABug() {
-        files.unforeseen = true;
-        spawn(Mode.ONCE);
-        assertEnded(ExitCode.BUG, "unforeseen");
-    }
-
-    @Test
-    void aRoundThatBreaksIsABug() {
-        endpoints = address -> {
-            throw new IllegalStateException("unforeseen");
-        };
-        start(ALONE);
-        assertEnded(ExitCode.BUG, "unforeseen");
-    }
-
-    @Test
-    void aChangerThatBreaksIsABug() {
-        breakingChanger = true;
-        start(asJoiner());
-        canBeWritten();
-        assertEnded(ExitCode.BUG, "unforeseen");
-    }
-
-    @Test
-    void aPartThatStopsByItselfIsABug() {
-        start();
-        aws.stop();
-        // The actor system reports the termination on its own thread.
-        Awaitility.await().until(() -> !outcomes.isEmpty());
-        assertEnded(ExitCode.BUG, "stopped unexpectedly");
     }
 
     @ParameterizedTest
@@ -280,31 +253,6 @@ class ReconcilerTest extends ReconcilerFixture {
         scanned(group);
         assertEnded(ExitCode.DONE, "planned: write the peers file with 1 member");
         writer.expectNoMessage(Duration.ZERO);
-    }
-
-    @Test
-    void onePlanAnswersEachRequestWithANewObservation() {
-        var reconciler = start(Mode.PLAN);
-        for (Group group : List.of(alone(), halfAGroup())) {
-            CompletableFuture<Observation> answer = new CompletableFuture<>();
-            reconciler.tell(new Reconciler.Observe(answer));
-            scanned(group, GroupScanner.Depth.FULL);
-            assertTrue(answer.isDone());
-            assertEquals(group, answer.join().group());
-            expectPause(TIMEOUT.multipliedBy(2));
-        }
-    }
-
-    @Test
-    void aRequestThatFailsIsNotAnsweredWithTheObservationBefore() {
-        var reconciler = start(Mode.PLAN);
-        reconciler.tell(new Reconciler.Observe(new CompletableFuture<>()));
-        scanned(alone());
-        reconciler.tell(new Reconciler.Observe(new CompletableFuture<>()));
-        pass(TIMEOUT);
-        assertEquals(
-                Optional.empty(),
-                assertEnded(ExitCode.AWS, "AWS did not answer").observation());
     }
 
     @Test

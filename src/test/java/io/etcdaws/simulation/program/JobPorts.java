@@ -7,7 +7,7 @@ import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
-import io.etcdaws.membership.round.LastSnapshots;
+import io.etcdaws.membership.round.Parts;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.decision.Intervention;
@@ -15,6 +15,7 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Witnesses;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
@@ -39,7 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -58,7 +59,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
     private final Simulation world;
     private final Program program;
     private final MonotonicClock clock;
-    private Optional<LastSnapshots.Saver> saver = Optional.empty();
+    private Optional<Parts.SnapshotSaver> saver = Optional.empty();
     private int loads;
 
     JobPorts(Simulation world, Program program, MonotonicClock clock) {
@@ -69,17 +70,17 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
     }
 
     Behavior<PeriodicMode.Command> periodicMode(
-            Function<CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler,
+            BiFunction<Optional<ClusterId>, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler,
             CompletableFuture<RunResult> result) {
         return Behaviors.setup(context -> PeriodicMode.create(
                 new PeriodicMode.Parts(
                         Optional.empty(),
                         this::load,
-                        (settings, outcome) -> {
+                        (settings, seenEarlier, outcome) -> {
                             Jobs.Parts parts = parts(settings);
                             jobs.configure(context, parts);
                             saver = jobs.lastSnapshots(parts);
-                            return reconciler.apply(outcome);
+                            return reconciler.apply(seenEarlier, outcome);
                         },
                         jobs::stop,
                         problem -> problem.ifPresent(this::broke),
@@ -117,7 +118,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                 this);
     }
 
-    Optional<LastSnapshots.Saver> lastSnapshots() {
+    Optional<Parts.SnapshotSaver> lastSnapshots() {
         return saver.map(real -> (seen, stopped) -> real.save(seen, stopped).whenComplete((saved, failure) -> {
             if (failure == null) {
                 world.note(program.machine.id.value(), saved);

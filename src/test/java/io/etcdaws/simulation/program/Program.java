@@ -9,7 +9,9 @@ import io.etcdaws.membership.observe.NoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.membership.round.Observer;
+import io.etcdaws.membership.round.Environment;
+import io.etcdaws.membership.round.Inquirer;
+import io.etcdaws.membership.round.Parts;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
@@ -21,6 +23,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.config.Defaults;
@@ -53,12 +56,12 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running copy of the program, assembled as in {@code assembly.Assembly} but with simulated HTTP and disk. After a crash
+ * One running copy of the program, assembled as in {@code membership.Assembly} but with simulated HTTP and disk. After a crash
  * it receives nothing, but the requests it has sent are still delivered.
  */
 public final class Program {
@@ -145,16 +148,48 @@ public final class Program {
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
         this.jobPorts = new JobPorts(world, this, clock);
-        this.actor = world.actors.start(
-                isPeriodic() ? jobPorts.periodicMode(this::reconciler, outcome) : reconciler(outcome), process);
+        Behavior<?> behavior = switch (mode) {
+            case PERIODIC -> jobPorts.periodicMode(this::reconciler, outcome);
+            case ONCE -> reconciler(Optional.empty(), outcome);
+            case PLAN -> command(outcome);
+        };
+        this.actor = world.actors.start(behavior, process);
         CompletionStage<RunResult> end = outcome;
         end.whenComplete(this::ended);
     }
 
-    private Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> outcome) {
+    private Behavior<Reconciler.Command> reconciler(
+            Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> outcome) {
         reloadedAt = Long.MAX_VALUE;
         configuredAt = world.time.now();
-        return Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
+        AwsPort aws = new AwsPort(world, this);
+        EtcdPort etcd = new EtcdPort(world, this);
+        DiskPort disk = new DiskPort(world, this);
+        Parts parts = new Parts(
+                environment(disk),
+                sources(aws, etcd),
+                actuators(aws, etcd, disk),
+                this::jittered,
+                jobPorts.conditions,
+                new Listener());
+        return Reconciler.create(parts, seenEarlier, outcome);
+    }
+
+    /** A command that observes once. */
+    private Behavior<Observation> command(CompletableFuture<RunResult> failure) {
+        Parts.Sources sources = sources(new AwsPort(world, this), new EtcdPort(world, this));
+        Environment environment = environment(new DiskPort(world, this));
+        return Behaviors.setup(context -> {
+            context.spawnAnonymous(Inquirer.create(environment, sources, jobPorts.conditions, failure))
+                    .tell(new Inquirer.Look(context.getSelf()));
+            return Behaviors.receiveMessage(seen -> {
+                if (alive) {
+                    die();
+                    observed.accept(Optional.of(seen));
+                }
+                return Behaviors.same();
+            });
+        });
     }
 
     /** As after SIGHUP. */
@@ -165,36 +200,29 @@ public final class Program {
         });
     }
 
-    private Reconciler.Services services(ActorContext<Reconciler.Command> context) {
-        AwsPort aws = new AwsPort(world, this);
-        EtcdPort etcd = new EtcdPort(world, this);
-        DiskPort disk = new DiskPort(world, this);
-        return new Reconciler.Services(
-                context.spawn(MetadataReader.create(aws, AWS_SETTINGS, random), "metadata-reader"),
+    private Environment environment(DiskPort disk) {
+        return new Environment(policy(), settings(mode), clock, disk, Runnable::run, jobPorts.jobs::agreement);
+    }
+
+    private Parts.Sources sources(AwsPort aws, EtcdPort etcd) {
+        return new Parts.Sources(
+                MetadataReader.create(aws, AWS_SETTINGS, random),
                 subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
-                new Observer.Inputs(
-                        context.spawn(
-                                GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
-                                "group-scanner"),
-                        peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT)),
-                self -> MembershipChanger.create(
-                        etcd,
-                        self.id() + " at " + self.address(),
-                        CHANGE_TIMEOUT,
-                        new ElapsedTime(this::nanoTime, () -> wallClock().toEpochMilli())),
-                aws,
-                context.spawn(PeersFileWriter.create(disk, FILE_SETTINGS), "peers-file-writer"),
+                GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
+                peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT),
+                Samples::endpoint);
+    }
+
+    private Parts.Actuators actuators(AwsPort aws, EtcdPort etcd, DiskPort disk) {
+        ElapsedTime elapsed = new ElapsedTime(this::nanoTime, () -> wallClock().toEpochMilli());
+        return new Parts.Actuators(
+                PeersFileWriter.create(disk, FILE_SETTINGS),
+                Props.empty(),
                 Optional.empty(),
-                jobPorts.lastSnapshots(),
-                disk,
-                jobPorts.jobs::agreement,
+                self -> MembershipChanger.create(etcd, self.id() + " at " + self.address(), CHANGE_TIMEOUT, elapsed),
                 Optional.of(this::compare),
-                Samples::endpoint,
-                Runnable::run,
-                clock,
-                this::jittered,
-                jobPorts.conditions,
-                new Listener());
+                aws,
+                jobPorts.lastSnapshots());
     }
 
     private Comparison compare(Observation seen, ClusterView view) {
@@ -376,7 +404,7 @@ public final class Program {
         }
         if (mode == Mode.PLAN) {
             die();
-            observed.accept(Optional.ofNullable(outcome).flatMap(RunResult::observation));
+            observed.accept(Optional.empty());
             return;
         }
         if (outcome == null || outcome.exitCode() == ExitCode.BUG) {
@@ -404,10 +432,7 @@ public final class Program {
 
         @Override
         public void ended(Round round) {
-            if (alive && mode == Mode.PLAN && round.observation().isPresent()) {
-                die();
-                observed.accept(round.observation());
-            } else if (alive && mode != Mode.PLAN) {
+            if (alive) {
                 last = round;
                 inRound = false;
                 roundEnded = world.time.now();

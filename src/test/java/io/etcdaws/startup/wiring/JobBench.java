@@ -11,7 +11,7 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
-import io.etcdaws.membership.round.LastSnapshots;
+import io.etcdaws.membership.round.Parts;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarm;
 import io.etcdaws.membership.rules.comparison.Findings;
@@ -89,7 +89,7 @@ public final class JobBench implements Jobs.Reports {
                 this);
     }
 
-    public LastSnapshots.Saver lastSnapshots() {
+    public Parts.SnapshotSaver lastSnapshots() {
         return new Jobs().lastSnapshots(parts()).orElseThrow();
     }
 

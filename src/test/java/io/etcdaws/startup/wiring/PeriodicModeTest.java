@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Settings;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -72,7 +72,7 @@ final class PeriodicModeTest {
 
     /** The failure of periodic mode after its reconciler runs this action and stops. */
     private Throwable failure(Consumer<CompletableFuture<RunResult>> reconciler) {
-        spawn((settings, outcome) -> Behaviors.setup(context -> {
+        spawn((settings, seenEarlier, outcome) -> Behaviors.setup(context -> {
             reconciler.accept(outcome);
             return Behaviors.stopped();
         }));
@@ -81,8 +81,7 @@ final class PeriodicModeTest {
     }
 
     /** The interval is 30 s at first, 20 s after one reload, and 40 s after another. */
-    private ActorRef<PeriodicMode.Command> spawn(
-            BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler) {
+    private ActorRef<PeriodicMode.Command> spawn(PeriodicMode.Runs reconciler) {
         var reloaded = List.of(every(20), every(40)).iterator();
         var parts = new PeriodicMode.Parts(
                 Optional.empty(), reloaded::next, reconciler, CompletableFuture::allOf, problem -> {}, loads::add);
@@ -90,7 +89,8 @@ final class PeriodicModeTest {
     }
 
     /** A fake reconciler that reports its start and stops on request. */
-    private Behavior<Reconciler.Command> reconciler(Settings settings, CompletableFuture<RunResult> outcome) {
+    private Behavior<Reconciler.Command> reconciler(
+            Settings settings, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> outcome) {
         return Behaviors.setup(context -> {
             started.ref().tell(new Started(settings, context.getSelf()));
             return Behaviors.receiveMessage(finish -> {

@@ -5,46 +5,35 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.aws.AwsFailure;
-import java.time.Duration;
+import io.etcdaws.platform.aws.GroupActions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Knows whether the group's {@link Pause} is in effect. Periodic mode also confirms it, and audits its beginning and its end. */
-final class PauseTracker {
-
-    private static final Logger log = LoggerFactory.getLogger(PauseTracker.class);
+/** In periodic mode, confirms that this member's node obeys the group's {@link Pause}, and audits its beginning and its end. */
+final class PauseConfirmer {
+    private static final Logger log = LoggerFactory.getLogger(PauseConfirmer.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
-    private final Run run;
-    private Optional<String> tag = Optional.empty();
-    private Instant firstSeenAt = Instant.MIN;
+    private final Environment environment;
+    private final GroupActions group;
     private Optional<Pause> audited = Optional.empty();
 
-    PauseTracker(Run run) {
-        this.run = run;
-    }
-
-    void read(Group group) {
-        if (!group.lastPause().map(Pause::tag).equals(tag)) {
-            tag = group.lastPause().map(Pause::tag);
-            firstSeenAt = run.now();
-        }
-        run.situation().pause =
-                group.lastPause().filter(it -> it.holds(wallClock(), Duration.between(firstSeenAt, run.now())));
+    PauseConfirmer(Environment environment, GroupActions group) {
+        this.environment = environment;
+        this.group = group;
     }
 
     void observed(Observation seen) {
-        if (!run.isPeriodic() || run.policy().role() == Policy.Role.PROXY) {
+        if (!environment.isPeriodic() || environment.policy().role() == Policy.Role.PROXY) {
             return;
         }
         if (!seen.pause().map(Pause::tag).equals(audited.map(Pause::tag))) {
@@ -56,9 +45,7 @@ final class PauseTracker {
 
     /** No round waits for the answer. */
     private void confirm(Pause pause, Observation seen) {
-        run.services()
-                .group()
-                .setTag(
+        group.setTag(
                         seen.self(),
                         seen.group().name(),
                         Pause.CONFIRMATION_TAG,
@@ -96,6 +83,6 @@ final class PauseTracker {
     }
 
     private Instant wallClock() {
-        return run.services().clock().toWallClock(run.now());
+        return environment.clock().toWallClock(environment.now());
     }
 }

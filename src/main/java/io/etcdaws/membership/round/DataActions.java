@@ -1,0 +1,66 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The actions on this node's data and on its etcd. They run on another thread, and their results never fail. */
+record DataActions(Environment environment) {
+    private static final Logger log = LoggerFactory.getLogger(DataActions.class);
+
+    /** Ends a one-shot run with this message. etcd may start even if the notes about its start cannot be written. */
+    CompletionStage<Outcome> allowStart(InstanceId instance, String message) {
+        Outcome done = new Outcome.Last(new RunResult(ExitCode.DONE, message));
+        return environment
+                .onDisk(() -> {
+                    environment.files().claim(instance);
+                    environment.files().allowStart();
+                    return done;
+                })
+                .exceptionally(failure -> done);
+    }
+
+    /** Notes beside the data that this instance uses it. Nobody waits for that. */
+    void claim(InstanceId instance) {
+        environment.blocking().execute(() -> environment.files().claim(instance));
+    }
+
+    CompletionStage<Outcome> setAside() {
+        return environment.onDisk(environment.files()::setAside).handle((where, failure) -> {
+            if (failure != null) {
+                return Outcome.failed(
+                        ExitCode.PEERS_FILE, "cannot set the old data on this node aside: " + failure.getMessage());
+            }
+            log.warn("moved the old data of this node to {}; delete it when you no longer need it", where);
+            return Outcome.goOn(Ending.DATA_SET_ASIDE, "old data set aside");
+        });
+    }
+
+    CompletionStage<Outcome> stopEtcd() {
+        String byHand = "; run: systemctl restart etcd";
+        return environment.onDisk(this::endEtcd).handle((stopped, failure) -> {
+            if (failure != null) {
+                return Outcome.failed(
+                        ExitCode.REFUSED, "cannot stop the etcd on this node: " + failure.getMessage() + byHand);
+            }
+            if (!stopped) {
+                return Outcome.failed(ExitCode.REFUSED, "cannot find the process of the etcd on this node" + byHand);
+            }
+            log.warn("stopped the etcd on this node; its next start decides about its data");
+            return Outcome.goOn(Ending.START_PENDING, "etcd stopped");
+        });
+    }
+
+    /**
+     * Blocks, and returns whether no etcd runs any more. It first notes a start, because shortly after one, the next start waits for AWS and
+     * the peers. So that start learns why etcd must not run.
+     */
+    boolean endEtcd() throws IOException {
+        environment.files().allowStart();
+        return environment.files().endEtcd();
+    }
+}

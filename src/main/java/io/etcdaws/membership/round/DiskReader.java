@@ -1,0 +1,80 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.round.LocalFiles.Contents;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.platform.ExitCode;
+import java.util.Optional;
+
+/** The readings of the local files that a run needs. Each of them blocks. */
+record DiskReader(Environment environment) {
+    /** Reads the files for a start with this node's own data. That needs no certificates. */
+    Contents inspect() {
+        LocalFiles files = environment.files();
+        Contents contents = files.inspect();
+        return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
+    }
+
+    /** Begins a round. Empty if another etcd-aws process has the lock on the start of etcd. A plan changes nothing and needs no lock. */
+    Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
+        return environment.isPlan() || environment.files().tryLock()
+                ? Optional.of(readBeforeProbes(last))
+                : Optional.empty();
+    }
+
+    /**
+     * Loads the current certificates for the probes, and examines the data if there is a reason. That may take long, so it comes before the
+     * probes, which must be fresh.
+     */
+    Contents readBeforeProbes(Optional<Observation> last) throws LocalFiles.Unusable {
+        LocalFiles files = environment.files();
+        Contents contents = files.read();
+        Optional<Flaw> difference =
+                environment.isPeriodic() ? Flaw.provenBy(environment.agreement().get()) : Optional.empty();
+        boolean differs = difference
+                .filter(flaw -> contents.dataDirectory().identity().equals(Optional.of(flaw.of())))
+                .isPresent();
+        boolean gone = contents.dataDirectory().isEmpty();
+        boolean wasDown = last.filter(this::showsEtcdDown).isPresent();
+        if (environment.policy().role() == Role.PROXY
+                || !(differs || gone || wasDown || contents.etcdEndedEarly() || wouldStartWithShortLog())) {
+            return contents;
+        }
+        if (!environment.isPeriodic() && !environment.isPlan()) {
+            files.tryData();
+        }
+        return contents.with(files.examine().orElse(difference));
+    }
+
+    /** Completes an observation. An empty data directory only counts as lost if it was empty after the members listed this node as started. */
+    Contents readAfterProbes(Group group) throws LocalFiles.Unusable {
+        LocalFiles files = environment.files();
+        Optional<RevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
+        Contents contents = files.read();
+        return limit.isPresent()
+                ? contents.atRevision(files.stoppedRevision(limit.get().cluster()))
+                : contents;
+    }
+
+    /** The result of a reading that has failed. Only a configured file may fail; anything else is a bug, and is thrown. */
+    static RunResult explain(Throwable failure) {
+        if (failure instanceof LocalFiles.Unusable) {
+            return new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage()));
+        }
+        throw new IllegalStateException("unexpected error while reading local files: " + failure, failure);
+    }
+
+    /** etcd is always down before one-shot mode ends, so there it only counts together with a flaw. */
+    private boolean showsEtcdDown(Observation seen) {
+        return seen.ownEtcd().reportedCluster().isEmpty()
+                && (environment.isPeriodic() || seen.dataDirectory().flaw().isPresent());
+    }
+
+    private boolean wouldStartWithShortLog() {
+        return !environment.isPeriodic() && environment.files().hasShortLog();
+    }
+}

@@ -1,0 +1,239 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.observe.GroupScanner;
+import io.etcdaws.membership.observe.MetadataReader;
+import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.round.LocalFiles.Contents;
+import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.Parts.Sources;
+import io.etcdaws.membership.rules.AwsOutage;
+import io.etcdaws.membership.rules.Recheck;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.jobs.OpenConditions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Asks the {@link Observer} on behalf of a command that only needs to look. It takes no lock and decides nothing. No answer of one
+ * observation reaches the next one, because a command decides on each of them alone.
+ */
+public final class Inquirer {
+    public sealed interface Command {}
+
+    /** Asks for a new observation. The next request may follow after the reply. A failure ends the actor. */
+    public record Look(ActorRef<Observation> replyTo) implements Command {}
+
+    public record Stop() implements Command {}
+
+    private record MetadataRead(MetadataReader.Reply reply) implements Command {}
+
+    private record NoticesRead(NoticeWatcher.Event event) implements Command {}
+
+    private record FilesRead(Contents files) implements Command {}
+
+    private record FilesFailed(Throwable failure) implements Command {}
+
+    private record Observed(Observer.Reply reply) implements Command {}
+
+    private record RetryDue() implements Command {}
+
+    private record Awaiting(Awaited what) implements Command {}
+
+    private record TimedOut() implements Command {}
+
+    /**
+     * A request that is being answered.
+     *
+     * @param unlistedSince since when AWS has answered that the group does not list this instance
+     */
+    private record Inquiry(Look look, Notices notices, Awaited awaited, Optional<Instant> unlistedSince) {
+        Inquiry after(NoticeWatcher.Event event, Instant now) {
+            return new Inquiry(look, notices.after(event, now), awaited, unlistedSince);
+        }
+
+        Inquiry awaiting(Awaited next) {
+            return new Inquiry(look, notices, next, unlistedSince);
+        }
+    }
+
+    private final ActorContext<Command> context;
+    private final TimerScheduler<Command> timers;
+    private final Environment environment;
+    private final Sources sources;
+    private final CompletableFuture<RunResult> failure;
+    private final Narrator narrator;
+    private final RoundReporter reporter;
+    private final Pacing pacing;
+    private final ActorRef<MetadataReader.Command> metadata;
+    private final ActorRef<Observer.Command> observer;
+
+    private Inquirer(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            Environment environment,
+            Sources sources,
+            OpenConditions conditions,
+            CompletableFuture<RunResult> failure) {
+        this.context = context;
+        this.timers = timers;
+        this.environment = environment;
+        this.sources = sources;
+        this.failure = failure;
+        this.narrator = new Narrator(environment.settings().mode());
+        this.reporter = new RoundReporter(environment, narrator, conditions, RoundListener.NONE);
+        this.pacing = new Pacing(environment.settings(), UnaryOperator.identity(), environment.now());
+        this.metadata = context.spawn(sources.metadataReader(), "metadata-reader");
+        ActorRef<GroupScanner.Command> scanner = context.spawn(sources.groupScanner(), "group-scanner");
+        ActorRef<Awaited> progress = context.messageAdapter(Awaited.class, Awaiting::new);
+        this.observer = context.spawn(Observer.create(environment, sources, scanner, progress), "observer");
+        List.of(metadata, scanner, observer).forEach(context::watch);
+    }
+
+    /** Completes {@code failure} if a request cannot be answered. */
+    public static Behavior<Command> create(
+            Environment environment, Sources sources, OpenConditions conditions, CompletableFuture<RunResult> failure) {
+        Behavior<Command> inquirer = Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new Inquirer(context, timers, environment, sources, conditions, failure).unidentified()));
+        return Supervisor.of(Command.class, inquirer, failure::complete);
+    }
+
+    private Behavior<Command> unidentified() {
+        return anyState().onMessage(Look.class, this::identify).build();
+    }
+
+    private Behavior<Command> identify(Look look) {
+        metadata.tell(new MetadataReader.Read(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        return identifying(begin(look, Notices.NONE));
+    }
+
+    private Inquiry begin(Look look, Notices notices) {
+        timers.startSingleTimer(new TimedOut(), environment.settings().timeout());
+        return new Inquiry(look, notices, Awaited.METADATA, Optional.empty());
+    }
+
+    private Behavior<Command> identifying(Inquiry inquiry) {
+        return answering(inquiry, this::identifying)
+                .onMessage(MetadataRead.class, read -> onMetadataRead(inquiry, read.reply()))
+                .build();
+    }
+
+    private Behavior<Command> onMetadataRead(Inquiry inquiry, MetadataReader.Reply reply) {
+        return reply.fold(
+                identified -> onIdentified(inquiry, identified.node()),
+                failed -> fail(new RunResult(ExitCode.METADATA, failed.message())));
+    }
+
+    /** A member waits for the first reading of its notices. */
+    private Behavior<Command> onIdentified(Inquiry inquiry, Node self) {
+        narrator.logIdentity(self);
+        if (environment.policy().role() == Policy.Role.PROXY) {
+            return read(inquiry, self);
+        }
+        var subscriber = context.messageAdapter(NoticeWatcher.Event.class, NoticesRead::new);
+        context.watch(context.spawn(sources.noticeWatcher().apply(subscriber), "notice-watcher"));
+        return answering(inquiry, noticed -> read(noticed, self)).build();
+    }
+
+    private Behavior<Command> read(Inquiry inquiry, Node self) {
+        context.pipeToSelf(
+                environment.onDisk(() -> new DiskReader(environment).readBeforeProbes(Optional.empty())),
+                (files, failed) -> failed == null ? new FilesRead(files) : new FilesFailed(failed));
+        return reading(inquiry.awaiting(Awaited.DISK), self);
+    }
+
+    private Behavior<Command> reading(Inquiry inquiry, Node self) {
+        return answering(inquiry, next -> reading(next, self))
+                .onMessage(FilesRead.class, read -> observe(inquiry, self, read.files()))
+                .onMessage(FilesFailed.class, failed -> fail(DiskReader.explain(failed.failure())))
+                .build();
+    }
+
+    private Behavior<Command> observe(Inquiry inquiry, Node self, Contents files) {
+        Examination examination = files.dataDirectory().examination();
+        var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
+        observer.tell(new Observer.Observe(
+                self, Memory.blank(), examination, GroupScanner.Depth.FULL, Optional.empty(), Recheck.NONE, replyTo));
+        return observing(inquiry, self, files);
+    }
+
+    private Behavior<Command> observing(Inquiry inquiry, Node self, Contents files) {
+        Function<Observer.Reply, Behavior<Command>> onObserved = reply ->
+                reply.fold(found -> answer(inquiry, found.seen(), files), cause -> onFailed(inquiry, self, cause));
+        return answering(inquiry, next -> observing(next, self, files))
+                .onMessage(Observed.class, observed -> onObserved.apply(observed.reply()))
+                .build();
+    }
+
+    private Behavior<Command> onFailed(Inquiry inquiry, Node self, Throwable cause) {
+        if (!(cause instanceof AwsFailure why)) {
+            return fail(DiskReader.explain(cause));
+        }
+        Instant now = environment.now();
+        Optional<Instant> since =
+                Optional.of(inquiry.unlistedSince().orElse(now)).filter(any -> why.isUnlisted());
+        Policy policy = environment.policy();
+        AwsOutage.Next next = new AwsOutage(inquiry.notices().notice(), false, since, false).next(now, policy);
+        if (next != AwsOutage.Next.ASK_AGAIN) {
+            return fail(RunResult.of(why));
+        }
+        next.explain(policy).ifPresent(reason -> narrator.logObstacle(why.getMessage() + reason, now));
+        timers.startSingleTimer(new RetryDue(), pacing.after(Ending.WAITING, false, now));
+        return waiting(new Inquiry(inquiry.look(), inquiry.notices(), inquiry.awaited(), since), self);
+    }
+
+    private Behavior<Command> waiting(Inquiry inquiry, Node self) {
+        return answering(inquiry, next -> waiting(next, self))
+                .onMessage(RetryDue.class, due -> read(inquiry, self))
+                .build();
+    }
+
+    private Behavior<Command> answer(Inquiry inquiry, Observation found, Contents files) {
+        Observation seen = inquiry.notices().addTo(found, found.hooks(), LastSnapshot.IMPOSSIBLE);
+        reporter.observed(seen, files);
+        timers.cancelAll();
+        inquiry.look().replyTo().tell(seen);
+        return idle(seen.self(), inquiry.notices());
+    }
+
+    private Behavior<Command> idle(Node self, Notices notices) {
+        return anyState()
+                .onMessage(Look.class, look -> read(begin(look, notices), self))
+                .onMessage(NoticesRead.class, read -> idle(self, notices.after(read.event(), environment.now())))
+                .build();
+    }
+
+    private Behavior<Command> fail(RunResult result) {
+        failure.complete(result);
+        return Behaviors.stopped();
+    }
+
+    private static BehaviorBuilder<Command> anyState() {
+        return Supervisor.escalating(Command.class).onMessage(Stop.class, stop -> Behaviors.stopped());
+    }
+
+    /** The handlers of each state in which a request is being answered. After news, {@code next} continues. */
+    private BehaviorBuilder<Command> answering(Inquiry inquiry, Function<Inquiry, Behavior<Command>> next) {
+        Duration timeout = environment.settings().timeout();
+        return anyState()
+                .onMessage(NoticesRead.class, read -> next.apply(inquiry.after(read.event(), environment.now())))
+                .onMessage(Awaiting.class, awaiting -> next.apply(inquiry.awaiting(awaiting.what())))
+                .onMessage(TimedOut.class, timedOut -> fail(RunResult.timedOutUndecided(timeout, inquiry.awaited())));
+    }
+}

@@ -1,0 +1,167 @@
+package io.etcdaws.membership.round;
+
+import static io.etcdaws.model.LastSnapshot.mayStopEtcd;
+
+import io.etcdaws.membership.round.Parts.SnapshotSaver;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.LastSnapshot.Attempt;
+import io.etcdaws.model.LastSnapshot.Cause;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.aws.AwsFailure;
+import java.nio.file.FileSystemException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves a {@link LastSnapshot}. That can take minutes, so the rounds go on meanwhile.
+ *
+ * <p>If the whole cluster ends, etcd serves until the store has taken a snapshot. Then etcd is stopped, and the writes since that snapshot
+ * are saved from its files.
+ */
+record LastSnapshotSaver(
+        ActorContext<Command> context, Environment environment, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+    private static final Logger log = LoggerFactory.getLogger(LastSnapshotSaver.class);
+
+    sealed interface Command {}
+
+    /** Begins an attempt. The next one may follow after the reply. */
+    record Save(Cause cause, Observation seen) implements Command {}
+
+    /** A later observation, because a shutdown can be called off while a snapshot is saved. */
+    record Observed(Observation seen) implements Command {}
+
+    private record Saved(String description) implements Command {}
+
+    private record Examined(Examination examination) implements Command {}
+
+    private record StopTried(boolean stopped) implements Command {}
+
+    private record Failed(Throwable failure) implements Command {}
+
+    static Behavior<Command> create(Environment environment, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+        return Behaviors.setup(context -> new LastSnapshotSaver(context, environment, snapshots, replyTo).idle());
+    }
+
+    private Behavior<Command> idle() {
+        return Behaviors.receive(Command.class)
+                .onMessage(Save.class, this::onSave)
+                .onMessage(Observed.class, late -> Behaviors.same())
+                .build();
+    }
+
+    private Behavior<Command> onSave(Save save) {
+        Observation seen = save.seen();
+        if (lastFailure(save).isEmpty()) {
+            log.info("saving a last snapshot, because {}", save.cause());
+        }
+        if (!LastSnapshot.endsEtcd(seen)) {
+            return savingLast(save, Optional.empty());
+        }
+        if (!LastSnapshot.canBeSaved(seen)) {
+            return examine(save, seen, Optional.empty());
+        }
+        await(snapshots.save(seen, Optional.empty()), Saved::new);
+        return streaming(save, seen);
+    }
+
+    private Behavior<Command> streaming(Save save, Observation latest) {
+        return attempting(save)
+                .onMessage(Observed.class, observed -> streaming(save, observed.seen()))
+                .onMessage(Saved.class, saved -> examine(save, latest, Optional.of(saved.description())))
+                .build();
+    }
+
+    private Behavior<Command> examine(Save save, Observation latest, Optional<String> streamed) {
+        await(environment.onDisk(environment.files()::examine), Examined::new);
+        return examining(save, latest, streamed);
+    }
+
+    private Behavior<Command> examining(Save save, Observation latest, Optional<String> streamed) {
+        return attempting(save)
+                .onMessage(Observed.class, observed -> examining(save, observed.seen(), streamed))
+                .onMessage(Examined.class, it -> stopping(save, mayStopEtcd(latest, it.examination()), streamed))
+                .build();
+    }
+
+    /** An etcd that may not be stopped may be down anyway. Then its files can be saved, too. */
+    private Behavior<Command> stopping(Save save, boolean mayStop, Optional<String> streamed) {
+        ClusterId cluster = save.seen().dataDirectory().cluster().orElseThrow();
+        CompletionStage<Boolean> stopped = environment.onDisk(() -> {
+            if (mayStop) {
+                new DataActions(environment).endEtcd();
+            }
+            return environment.files().stoppedRevision(cluster).isPresent();
+        });
+        await(stopped, StopTried::new);
+        return attempting(save)
+                .onMessage(Observed.class, tooLate -> Behaviors.same())
+                .onMessage(
+                        StopTried.class,
+                        tried -> tried.stopped() ? onStopped(save, streamed) : onRunning(save, streamed))
+                .build();
+    }
+
+    private Behavior<Command> onStopped(Save save, Optional<String> streamed) {
+        streamed.ifPresent(saved -> log.info("{}; stopped etcd, so that it takes no more writes", saved));
+        return savingLast(save, Optional.of(environment.files()));
+    }
+
+    private Behavior<Command> onRunning(Save save, Optional<String> streamed) {
+        return streamed.isPresent()
+                ? onSaved(save, streamed.get() + ". etcd was not stopped, so later writes can be lost")
+                : onFailed(save, "etcd provides none without a quorum. Start more members, or stop etcd on this node");
+    }
+
+    private Behavior<Command> savingLast(Save save, Optional<LocalFiles> stopped) {
+        await(snapshots.save(save.seen(), stopped), Saved::new);
+        return attempting(save)
+                .onMessage(Observed.class, tooLate -> Behaviors.same())
+                .onMessage(Saved.class, saved -> onSaved(save, saved.description()))
+                .build();
+    }
+
+    private <T> void await(CompletionStage<T> work, Function<T, Command> done) {
+        context.pipeToSelf(work, (value, failure) -> failure == null ? done.apply(value) : new Failed(failure));
+    }
+
+    /** The handler that each step of an attempt has. */
+    private BehaviorBuilder<Command> attempting(Save save) {
+        return Behaviors.receive(Command.class)
+                .onMessage(Failed.class, failed -> onFailed(save, describe(AwsFailure.causeOf(failed.failure()))));
+    }
+
+    private Behavior<Command> onSaved(Save save, String description) {
+        log.info("{}", description);
+        replyTo.tell(new Attempt(save.cause(), environment.now(), Optional.empty()));
+        return idle();
+    }
+
+    private Behavior<Command> onFailed(Save save, String why) {
+        if (!lastFailure(save).equals(Optional.of(why))) {
+            log.warn("cannot save a last snapshot: {}; trying again", why);
+        }
+        replyTo.tell(new Attempt(save.cause(), environment.now(), Optional.of(why)));
+        return idle();
+    }
+
+    /** The message of a file system's error may only be a path. */
+    private static String describe(Throwable reason) {
+        return reason.getMessage() == null || reason instanceof FileSystemException
+                ? reason.toString()
+                : reason.getMessage();
+    }
+
+    private static Optional<String> lastFailure(Save save) {
+        return save.seen().continuity().lastSnapshot().attempt().flatMap(Attempt::failure);
+    }
+}

@@ -1,0 +1,44 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.aws.Notice;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The termination notice of this instance, if it has one.
+ *
+ * @param since when this process first saw the notice
+ * @param transferred whether the leadership was already transferred because of the notice
+ */
+record Notices(Optional<Notice> notice, Instant since, boolean transferred) {
+    static final Notices NONE = new Notices(Optional.empty(), Instant.MAX, false);
+
+    private static final Logger log = LoggerFactory.getLogger(Notices.class);
+
+    /** Takes and logs an event. The last notice stays if the metadata cannot be read. A new one resets what was done for the old one. */
+    Notices after(NoticeWatcher.Event event, Instant now) {
+        Optional<Notice> heard = event.fold(NoticeWatcher.Noticed::notice, unknown -> {
+            log.warn("cannot read termination notices: {}", unknown.message());
+            return notice;
+        });
+        if (heard.equals(notice)) {
+            return this;
+        }
+        heard.ifPresent(it -> log.warn("termination notice: {}", it.detail()));
+        return new Notices(heard, now, false);
+    }
+
+    Notices afterTransfer() {
+        return new Notices(notice, since, true);
+    }
+
+    Observation addTo(Observation seen, Hooks hooks, LastSnapshot lastSnapshot) {
+        return seen.with(seen.continuity().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
+    }
+}

@@ -1,0 +1,72 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.round.LocalFiles.Contents;
+import io.etcdaws.membership.rules.OwnData;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node knows for a start with its own data, without asking any peer. {@link OwnData} has the rule.
+ *
+ * @param group empty if AWS has not described it yet
+ */
+record OwnDataEvidence(Contents files, Optional<Group> group) {
+    private static final Logger log = LoggerFactory.getLogger(OwnDataEvidence.class);
+
+    /** A decision about the start. The instance is known from the metadata, or else from the hardware. */
+    record Start(Decision decision, InstanceId instance, OwnDataEvidence evidence) {}
+
+    boolean lacksTag() {
+        return files.dataDirectory().holdsData() && group.isEmpty();
+    }
+
+    /** Empty if this node has no data, or must ask its peers first. */
+    Optional<Start> decideWithoutPeers(Optional<Node> self, Environment environment) {
+        Optional<String> doubt =
+                OwnData.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
+        Optional<OwnData.Known> known =
+                known(self, doubt).filter(it -> it.data().holdsData());
+        Optional<Start> start = known.flatMap(it -> decide(it, environment));
+        // Periodic mode usually finds etcd running.
+        if (start.isEmpty() && !environment.isPeriodic()) {
+            known.flatMap(OwnData::whyPeersAreAsked)
+                    .ifPresent(why -> log.info(
+                            "this node needs AWS to ask its peers before etcd starts: {} (rule {})",
+                            why,
+                            Rule.START_WITH_OWN_DATA));
+        }
+        return start;
+    }
+
+    /** Once AWS has failed, a doubt alone no longer keeps etcd down. Empty if the start is still not known to be safe. */
+    Optional<Start> decideAfter(RunResult failure, Optional<Node> self, Environment environment) {
+        Optional<Start> start = known(self, Optional.empty()).flatMap(it -> decide(it, environment));
+        if (start.isPresent()) {
+            log.warn("this node cannot ask its peers: {}", failure.message());
+        }
+        return start;
+    }
+
+    private Optional<Start> decide(OwnData.Known known, Environment environment) {
+        return OwnData.decideWithoutPeers(known, environment.policy())
+                .map(decision -> new Start(decision, known.self(), this));
+    }
+
+    /** Empty if neither the metadata nor the hardware names this instance. */
+    private Optional<OwnData.Known> known(Optional<Node> self, Optional<String> doubt) {
+        return self.map(Node::id).or(files::machine).map(instance -> {
+            PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
+            Optional<ClusterTag> tag = group.flatMap(Group::clusterTag);
+            return new OwnData.Known(
+                    instance, self, files.dataDirectory(), peersFile, files.storedCluster(), tag, doubt);
+        });
+    }
+}

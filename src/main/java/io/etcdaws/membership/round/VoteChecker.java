@@ -1,0 +1,84 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.NewVotes;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.VoteCheck;
+import io.etcdaws.platform.os.Threads;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares the members when {@link NewVotes} asks for it. That can take a minute, so the rounds go on meanwhile. */
+record VoteChecker(ActorContext<VoteChecker.Command> context, Workplace workplace) {
+    private static final Logger log = LoggerFactory.getLogger(VoteChecker.class);
+
+    sealed interface Command {}
+
+    /** Compares the members again if it is time to see whether a dispute has ended. */
+    record Observed(Observation seen) implements Command {}
+
+    /** Compares the members before a new vote. The result goes to the reconciler. */
+    record Compare(Observation seen, ClusterView view) implements Command {}
+
+    private record Compared(Comparison comparison) implements Command {}
+
+    private record Failed(Throwable failure) implements Command {}
+
+    static Behavior<Command> create(Workplace workplace) {
+        return Behaviors.setup(context -> new VoteChecker(context, workplace).idle(VoteCheck.NONE));
+    }
+
+    private Behavior<Command> idle(VoteCheck last) {
+        return Behaviors.receive(Command.class)
+                .onMessage(
+                        Observed.class,
+                        observed -> NewVotes.toCompareAgain(observed.seen())
+                                .map(view -> compare(new Compare(observed.seen(), view), last))
+                                .orElse(Behaviors.same()))
+                .onMessage(Compare.class, request -> compare(request, last))
+                .build();
+    }
+
+    /** Drops a request from a round that did not know the last result yet. Its comparison would forget the disputes of that result. */
+    private Behavior<Command> compare(Compare request, VoteCheck last) {
+        var comparer = workplace.actuators().comparer();
+        if (comparer.isEmpty() || !request.seen().continuity().voteCheck().equals(last)) {
+            return Behaviors.same();
+        }
+        context.pipeToSelf(
+                Threads.start("compare-before-vote", () -> comparer.get().apply(request.seen(), request.view()))
+                        .result(),
+                (comparison, failure) -> failure == null ? new Compared(comparison) : new Failed(failure));
+        return comparing(request, last);
+    }
+
+    private Behavior<Command> comparing(Compare request, VoteCheck last) {
+        return Behaviors.receive(Command.class)
+                .onMessage(Compared.class, compared -> onCompared(request, compared.comparison(), last))
+                .onMessage(Failed.class, failed -> {
+                    throw new IllegalStateException("the comparison has failed: " + failed.failure(), failed.failure());
+                })
+                .onAnyMessage(meanwhile -> Behaviors.same())
+                .build();
+    }
+
+    private Behavior<Command> onCompared(Compare request, Comparison comparison, VoteCheck last) {
+        VoteCheck check = NewVotes.after(comparison, request.view(), request.seen(), workplace.now());
+        String evidence = String.join("; ", comparison.evidence());
+        if (comparison.showsDifference() && !check.disputed().equals(last.disputed())) {
+            log.warn(
+                    "the members' data differs, so a copy of it may not vote yet: {} (rule {})",
+                    evidence,
+                    Rule.COMPARE_DATA);
+        } else if (!NewVotes.isDecidedBy(comparison)) {
+            log.info("cannot compare the data before a new vote: {} (rule {})", evidence, Rule.COMPARE_DATA);
+        }
+        workplace.reconciler().tell(new Reconciler.VotesChecked(check));
+        return idle(check);
+    }
+}

@@ -1,0 +1,80 @@
+package io.etcdaws.membership.round;
+
+import static io.etcdaws.Samples.SELF;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Continuity;
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the hook keeper does without any round, and what it adds to an observation. */
+class HookKeeperTest extends ActorFixture {
+    private static final Optional<Notice> TERMINATING = Optional.of(new Notice(Notice.Kind.TERMINATING, "a notice"));
+
+    private final ActorRef<HookKeeper.Command> keeper =
+            spawn(HookKeeper.create(workplace(Mode.PERIODIC), sources().noticeWatcher()));
+
+    @BeforeEach
+    void watches() {
+        keeper.tell(new HookKeeper.WatchNotices(SELF));
+        reconciler.expectMessage(new Reconciler.NoticesRead(Optional.empty()));
+    }
+
+    private void noticed(Optional<Notice> notice) {
+        notices.tell(new NoticeWatcher.Noticed(notice));
+        reconciler.expectMessage(new Reconciler.NoticeChanged(notice));
+    }
+
+    private Continuity reviewed() {
+        keeper.tell(new HookKeeper.Review(
+                Scene.running("a", "a leader, Terminating:Wait").observation()));
+        return reconciler.expectMessageClass(Reconciler.Reviewed.class).seen().continuity();
+    }
+
+    @Test
+    void extendsTheTerminateHookAlthoughNoRoundHasEverEnded() {
+        keeper.tell(new HookKeeper.GroupSeen(THREE));
+        noticed(TERMINATING);
+        for (int beat = 0; beat < 2; beat++) {
+            groupActions.expectNone();
+            pass(HookKeeper.BETWEEN_HEARTBEATS);
+            groupActions.asked("hold TERMINATING").complete("held");
+        }
+    }
+
+    @Test
+    void stopsExtendingOnceARoundHasReleasedTheInstance() {
+        noticed(TERMINATING);
+        var release = new Decision.CompleteLifecycle(Transition.TERMINATING, Rule.LEAVE_CLUSTER.because("it has left"));
+        keeper.tell(new HookKeeper.Decided(THREE, release));
+        pass(HookKeeper.BETWEEN_HEARTBEATS);
+        groupActions.expectNone();
+    }
+
+    @Test
+    void keepsTheLastNoticeWhileTheMetadataCannotBeRead() {
+        noticed(TERMINATING);
+        notices.tell(new NoticeWatcher.NoticesUnknown("no token"));
+        assertEquals(TERMINATING, reviewed().notice());
+    }
+
+    @Test
+    void aTransferCountsOnlyForItsOwnNotice() {
+        noticed(Optional.of(new Notice(Notice.Kind.AT_RISK, "a recommendation")));
+        keeper.tell(new HookKeeper.LeadershipTransferred());
+        assertTrue(reviewed().transferred());
+        noticed(TERMINATING);
+        assertFalse(reviewed().transferred());
+    }
+}

@@ -1,0 +1,101 @@
+package io.etcdaws.membership.round;
+
+import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.C;
+import static io.etcdaws.Samples.SELF;
+import static io.etcdaws.Samples.address;
+import static io.etcdaws.Samples.group;
+import static io.etcdaws.Samples.instance;
+import static io.etcdaws.Samples.member;
+import static io.etcdaws.Samples.serving;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which peers an observation asks, and where. */
+class ProbesTest {
+    private static Probes first(Role role, Group group) {
+        return Probes.of(group, SELF, role, Samples::endpoint);
+    }
+
+    /** The peers that are asked because this node, in a group of two, has this state. */
+    private static List<Endpoint> addedBy(PeerState own) {
+        return first(Role.MEMBER, group(instance(1), instance(2)))
+                .with(address(1), own, Samples::endpoint)
+                .added();
+    }
+
+    private static List<String> hosts(List<Endpoint> endpoints) {
+        return endpoints.stream().map(endpoint -> endpoint.address().host()).toList();
+    }
+
+    @Test
+    void asksThisNodeAndEveryInstanceThatIsNotTerminated() {
+        Group group = group(
+                instance(1),
+                instance("i-0000000b", "10.0.0.2", "Terminating:Wait", InstanceState.RUNNING),
+                instance("i-0000000c", "10.0.0.3", "Terminating", InstanceState.TERMINATED),
+                instance("i-0000000d", "10.0.0.4", "Warmed:Stopped", InstanceState.STOPPED));
+        assertEquals(
+                List.of("10.0.0.1", "10.0.0.2", "10.0.0.4"),
+                hosts(first(Role.MEMBER, group).added()));
+    }
+
+    @Test
+    void asksThisNodeThoughTheGroupDoesNotHoldIt() {
+        assertEquals(
+                List.of("10.0.0.1", "10.0.0.2"),
+                hosts(first(Role.MEMBER, group(instance(2))).added()));
+    }
+
+    @Test
+    void aProxyDoesNotAskItself() {
+        List<Endpoint> asked = first(Role.PROXY, group(instance(2))).added();
+        assertEquals(List.of("10.0.0.2"), hosts(asked));
+    }
+
+    @Test
+    void asksEveryUrlOfAMember() {
+        var urls = List.of(PeerUrl.parse("http://10.0.0.3:2380"), PeerUrl.parse("http://etcd-c.example:2380"));
+        Member two = new Member(C.id(), C.name(), urls, List.of(), false);
+        assertEquals(List.of("10.0.0.3", "etcd-c.example"), hosts(addedBy(serving(1, A, two))));
+    }
+
+    @Test
+    void asksAMemberOutsideTheGroupAtTheClientUrlOfItsHost() {
+        Endpoint asked = outside("http://127.0.0.1:2379", "https://10.0.0.3:4001");
+        assertEquals(new Endpoint(address(3), "https://10.0.0.3:4001", "http://10.0.0.3:2380"), asked);
+    }
+
+    /** Such URLs may lead to this node's own etcd or to a load balancer, where another member may answer. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"http://localhost:2379", "http://0.0.0.0:2379", "http://etcd.example.com:2379", "not a URL"})
+    void asksAtNoOtherHost(String clientUrl) {
+        assertEquals("http://10.0.0.3:2379", outside(clientUrl).clientUrl());
+    }
+
+    private Endpoint outside(String... clientUrls) {
+        return addedBy(serving(1, A, member(3, "i-0000000c", "http://10.0.0.3:2380", clientUrls)))
+                .get(0);
+    }
+
+    @Test
+    void aListIsNotFollowedWithoutEnd() {
+        Member[] many = new Member[400];
+        Arrays.setAll(many, i -> member(i + 10, "", "http://10.1." + i / 200 + "." + (i % 200 + 1) + ":2380"));
+        assertEquals(248, addedBy(serving(1, many)).size());
+    }
+}
