@@ -1,6 +1,9 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -41,18 +44,21 @@ record DataActions(Environment environment) {
     }
 
     CompletionStage<Outcome> stopEtcd() {
-        String byHand = "; run: systemctl restart etcd";
         return environment.onDisk(this::endEtcd).handle((stopped, failure) -> {
             if (failure != null) {
-                return Outcome.failed(
-                        ExitCode.REFUSED, "cannot stop the etcd on this node: " + failure.getMessage() + byHand);
+                return notStopped("cannot stop the etcd on this node: " + failure.getMessage());
             }
             if (!stopped) {
-                return Outcome.failed(ExitCode.REFUSED, "cannot find the process of the etcd on this node" + byHand);
+                return notStopped("cannot find the process of the etcd on this node");
             }
             log.warn("stopped the etcd on this node; its next start decides about its data");
             return Outcome.goOn(Ending.START_PENDING, "etcd stopped");
         });
+    }
+
+    private static Outcome notStopped(String why) {
+        Problem problem = new Problem(why, Fix.of("restart etcd", ToolCommand.RESTART_ETCD));
+        return new Outcome.Last(new RunResult(ExitCode.REFUSED, problem));
     }
 
     /**
