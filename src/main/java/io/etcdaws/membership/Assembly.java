@@ -93,7 +93,7 @@ public record Assembly(
      */
     record Observing(InstanceMetadata metadata, AwsGroupSource group, int patience, Duration scanMaxAge) {}
 
-    /** The cluster is the one that this process has seen before a reload. */
+    /** {@code seenEarlier} is the cluster that this process has seen before a reload. */
     public Behavior<Reconciler.Command> reconciler(
             Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
         return reportingFailure(result, system -> {

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterAccess {
     private record Running(ActorRef<Inquirer.Command> inquirer, CompletableFuture<RunResult> failure) {}
 
-    /** The inquirer keeps the time limit, because it can say what took the time. */
-    private static final Duration NEVER = Duration.ofDays(100);
+    /** Added to the timeout of a request, so that the inquirer's own limit comes first. Only the inquirer can say what took the time. */
+    private static final Duration MARGIN = Duration.ofDays(1);
 
     private final Session session;
     private final Settings settings;
@@ -106,7 +106,7 @@ public final class ClusterAccess {
         CompletableFuture<Observation> answer = AskPattern.<Inquirer.Command, Observation>ask(
                         run.inquirer(),
                         Inquirer.Look::new,
-                        NEVER,
+                        settings.reconcile().timeout().plus(MARGIN),
                         session.system().scheduler())
                 .toCompletableFuture();
         if (CompletableFuture.anyOf(answer, run.failure()).join() instanceof RunResult failure) {

@@ -62,8 +62,8 @@ record DataActions(Environment environment) {
     }
 
     /**
-     * Blocks, and returns whether no etcd runs any more. It first notes a start, because shortly after one, the next start waits for AWS and
-     * the peers. So that start learns why etcd must not run.
+     * Blocks, and returns whether no etcd runs any more. It first notes a start of etcd. The next start then takes that one for a failure,
+     * waits for AWS and the peers, and learns why etcd must not run.
      */
     boolean endEtcd() throws IOException {
         environment.files().allowStart();

@@ -31,8 +31,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Asks the {@link Observer} on behalf of a command that only needs to look. It takes no lock and decides nothing. No answer of one
- * observation reaches the next one, because a command decides on each of them alone.
+ * Asks the {@link Observer} on behalf of a command that only needs to look. It takes no lock and decides nothing. No answer of AWS
+ * or of a peer reaches the next observation, because a command decides on each of them alone.
  */
 public final class Inquirer {
     public sealed interface Command {}

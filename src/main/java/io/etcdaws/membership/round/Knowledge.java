@@ -146,10 +146,13 @@ record Knowledge(
         return withOwnData(ownData.map(it -> new OwnDataEvidence(files, it.group())));
     }
 
-    /** Takes an answer that is no part of an observation, unless a group is known already. */
     Knowledge withGroup(Group group) {
-        return withOwnData(
-                ownData.map(it -> it.group().isPresent() ? it : new OwnDataEvidence(it.files(), Optional.of(group))));
+        return withOwnData(ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(group))));
+    }
+
+    /** An answer that comes late counts only if no other one has come. */
+    Knowledge withLateGroup(Group group) {
+        return ownData.flatMap(OwnDataEvidence::group).isPresent() ? this : withGroup(group);
     }
 
     private Knowledge withOwnData(Optional<OwnDataEvidence> evidence) {

@@ -10,8 +10,10 @@ import io.etcdaws.model.LastSnapshot.Cause;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsFailure;
+import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -44,8 +46,6 @@ record LastSnapshotSaver(
 
     private record Examined(Examination examination) implements Command {}
 
-    private record StopTried(boolean stopped) implements Command {}
-
     private record Failed(Throwable failure) implements Command {}
 
     static Behavior<Command> create(Environment environment, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
@@ -65,7 +65,7 @@ record LastSnapshotSaver(
             log.info("saving a last snapshot, because {}", save.cause());
         }
         if (!LastSnapshot.endsEtcd(seen)) {
-            return savingLast(save, Optional.empty());
+            return savingLast(save, snapshots.save(seen, Optional.empty()));
         }
         if (!LastSnapshot.canBeSaved(seen)) {
             return examine(save, seen, Optional.empty());
@@ -93,7 +93,10 @@ record LastSnapshotSaver(
                 .build();
     }
 
-    /** An etcd that may not be stopped may be down anyway. Then its files can be saved, too. */
+    /**
+     * An etcd that may not be stopped may be down anyway, and then its files are saved, too. The stop and the saving are one future, so that
+     * a reload, which ends this actor, cannot come between them.
+     */
     private Behavior<Command> stopping(Save save, boolean mayStop, Optional<String> streamed) {
         ClusterId cluster = save.seen().dataDirectory().cluster().orElseThrow();
         CompletionStage<Boolean> stopped = environment.onDisk(() -> {
@@ -102,28 +105,24 @@ record LastSnapshotSaver(
             }
             return environment.files().stoppedRevision(cluster).isPresent();
         });
-        await(stopped, StopTried::new);
-        return attempting(save)
-                .onMessage(Observed.class, tooLate -> Behaviors.same())
-                .onMessage(
-                        StopTried.class,
-                        tried -> tried.stopped() ? onStopped(save, streamed) : onRunning(save, streamed))
-                .build();
+        return savingLast(save, stopped.thenCompose(down -> down ? saveFiles(save, streamed) : withoutFiles(streamed)));
     }
 
-    private Behavior<Command> onStopped(Save save, Optional<String> streamed) {
+    private CompletionStage<String> saveFiles(Save save, Optional<String> streamed) {
         streamed.ifPresent(saved -> log.info("{}; stopped etcd, so that it takes no more writes", saved));
-        return savingLast(save, Optional.of(environment.files()));
+        return snapshots.save(save.seen(), Optional.of(environment.files()));
     }
 
-    private Behavior<Command> onRunning(Save save, Optional<String> streamed) {
+    private static CompletionStage<String> withoutFiles(Optional<String> streamed) {
+        String none = "etcd provides none without a quorum. Start more members, or stop etcd on this node";
         return streamed.isPresent()
-                ? onSaved(save, streamed.get() + ". etcd was not stopped, so later writes can be lost")
-                : onFailed(save, "etcd provides none without a quorum. Start more members, or stop etcd on this node");
+                ? CompletableFuture.completedStage(
+                        streamed.get() + ". etcd was not stopped, so later writes can be lost")
+                : CompletableFuture.failedStage(new IOException(none));
     }
 
-    private Behavior<Command> savingLast(Save save, Optional<LocalFiles> stopped) {
-        await(snapshots.save(save.seen(), stopped), Saved::new);
+    private Behavior<Command> savingLast(Save save, CompletionStage<String> saving) {
+        await(saving, Saved::new);
         return attempting(save)
                 .onMessage(Observed.class, tooLate -> Behaviors.same())
                 .onMessage(Saved.class, saved -> onSaved(save, saved.description()))

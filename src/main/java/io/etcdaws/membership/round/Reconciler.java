@@ -148,8 +148,8 @@ public final class Reconciler {
         Behavior<Command> run = Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new Reconciler(context, timers, parts, result).start(seenEarlier)));
         return Supervisor.of(Command.class, run, bug -> {
-            parts.environment().files().unlock();
             result.complete(bug);
+            parts.environment().files().unlock();
         });
     }
 
@@ -175,6 +175,7 @@ public final class Reconciler {
     private Behavior<Command> starting(Knowledge known) {
         return interruptible(known, this::starting)
                 .onMessage(OwnDataRead.class, read -> onOwnDataRead(known.with(read.evidence()), read))
+                .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
                 .onMessage(MetadataRead.class, read -> onMetadataRead(known, read.reply()))
                 .onMessage(NoticesRead.class, read -> nextRound(known.noticed(read.notice())))
                 .build();
@@ -222,14 +223,26 @@ public final class Reconciler {
         hookKeeper.tell(new HookKeeper.RoundBegan());
         Optional<Observation> last = known.last().map(Decided::seen);
         context.pipeToSelf(
-                environment.onDisk(() -> new DiskReader(environment).lockAndRead(last)),
+                environment.onDisk(() -> lockAndRead(last)),
                 (files, failure) -> failure == null ? new LockTried(files) : new FilesFailed(failure));
         return locking(known, self);
+    }
+
+    /** Runs on another thread. If the run has ended meanwhile, nobody else would release the lock. */
+    private Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
+        try {
+            return new DiskReader(environment).lockAndRead(last);
+        } finally {
+            if (result.isDone()) {
+                environment.files().unlock();
+            }
+        }
     }
 
     private Behavior<Command> locking(Knowledge known, Node self) {
         return interruptible(known, next -> locking(next, self))
                 .onMessage(LockTried.class, tried -> onLockTried(known, self, tried.filesIfLocked()))
+                .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
                 .build();
     }
 
@@ -272,7 +285,7 @@ public final class Reconciler {
 
     private Behavior<Command> onTagRead(Knowledge known, Basis basis, GroupScanner.ScanReply reply) {
         return reply.fold(
-                scanned -> observe(groupSeen(known, scanned.group()), basis),
+                scanned -> observe(known.withGroup(shared(scanned.group())), basis),
                 failed -> onAwsFailed(known, basis, failed.failure()));
     }
 
@@ -284,9 +297,10 @@ public final class Reconciler {
                         : fail(known, DiskReader.explain(cause)));
     }
 
-    private Knowledge groupSeen(Knowledge known, Group group) {
+    /** The hook keeper needs a group for its heartbeats, even if no observation ever ends. */
+    private Group shared(Group group) {
         hookKeeper.tell(new HookKeeper.GroupSeen(group));
-        return known.withGroup(group);
+        return group;
     }
 
     private Behavior<Command> onAwsFailed(Knowledge before, Basis basis, AwsFailure failure) {
@@ -428,8 +442,8 @@ public final class Reconciler {
     }
 
     private Behavior<Command> end(Knowledge known, RunResult end) {
-        environment.files().unlock();
         result.complete(end.with(known.last().map(Decided::seen), known.last().map(Decided::decision)));
+        environment.files().unlock();
         return Behaviors.stopped();
     }
 
@@ -438,16 +452,15 @@ public final class Reconciler {
     /** The handlers that every state of a run has. After news, {@code stay} enters the same state with the new knowledge. */
     private BehaviorBuilder<Command> anyState(Knowledge known, Function<Knowledge, Behavior<Command>> stay) {
         return Supervisor.escalating(Command.class)
-                .onMessage(LateGroup.class, late -> stay.apply(groupSeen(known, late.group())))
+                .onMessage(LateGroup.class, late -> stay.apply(known.withLateGroup(shared(late.group()))))
                 .onMessage(NoticeChanged.class, changed -> stay.apply(known.noticed(changed.notice())))
                 .onMessage(TagAnswered.class, answered -> stay.apply(known.tagAnswered(answered.refusal())))
                 .onMessage(VotesChecked.class, checked -> stay.apply(known.votesChecked(checked.check())))
                 .onMessage(DecideSoon.class, soon -> stay.apply(known.urgent()))
-                .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
                 .onMessage(TimedOut.class, timedOut -> onTimedOut(known, timedOut.result()));
     }
 
-    /** The handlers of a state that changes nothing, so that a request to finish need not wait for its end. */
+    /** The handlers of each state but {@code acting}, which is the only one that a request to finish waits for. */
     private BehaviorBuilder<Command> interruptible(Knowledge known, Function<Knowledge, Behavior<Command>> stay) {
         return anyState(known, stay).onMessage(Finish.class, finish -> draining(known));
     }

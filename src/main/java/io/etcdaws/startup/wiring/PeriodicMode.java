@@ -61,7 +61,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Configures the jobs and creates the reconciler. It is called in this actor. */
     @FunctionalInterface
     public interface Runs {
-        /** The cluster is the one that an earlier reconciler of this process has seen. */
+        /** {@code seenEarlier} is the cluster that an earlier reconciler of this process has seen. */
         Behavior<Reconciler.Command> create(
                 Settings settings, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result);
     }

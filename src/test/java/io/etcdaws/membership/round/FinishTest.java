@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.ChangeCommandRunner;
@@ -12,6 +13,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ChangeCommand;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
@@ -50,5 +52,17 @@ class FinishTest extends PeriodicFixture {
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
         assertEnded(ExitCode.DONE, "stopped");
         assertEquals(1, audits.size());
+    }
+
+    @Test
+    void releasesALockThatTheDiskGrantsOnlyAfterTheEnd() {
+        ActorRef<Reconciler.Command> reconciler = converged();
+        List<Runnable> queued = new ArrayList<>();
+        disk = queued::add;
+        pass(INTERVAL);
+        reconciler.tell(new Reconciler.Finish());
+        assertEnded(ExitCode.DONE, "stopped");
+        queued.remove(0).run();
+        assertFalse(files.locked);
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.round;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.Calls;
 import io.etcdaws.OneThread;
@@ -10,6 +11,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -60,6 +62,19 @@ class LastSnapshotSaverTest extends ActorFixture {
         attempts.expectNoMessage(Duration.ZERO);
         saves(true).complete("saved");
         assertEquals(Optional.empty(), attempts.receiveMessage().failure());
+    }
+
+    @Test
+    void savesTheFilesOfAnEtcdThatItStopsDuringAReload() {
+        files.stoppedRevision = OptionalLong.of(7);
+        List<Runnable> queued = new ArrayList<>();
+        disk = queued::add;
+        saves(false).complete("saved");
+        queued.remove(0).run();
+        OneThread.KIT.stop(saver);
+        queued.remove(0).run();
+        assertEquals(List.of("start allowed", "etcd ended"), files.done);
+        assertFalse(saves(true).isDone());
     }
 
     @Test

@@ -151,6 +151,20 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     @Test
+    void theTagOfTheRoundBeatsALateAnswerToTheBriefScan() {
+        files.etcdEndedEarly = true;
+        start();
+        Scan brief = aws.expectMessageClass(Scan.class);
+        pass(Duration.ofSeconds(3));
+        identified();
+        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
+        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse("c2 replaces c1"))), Depth.TAG);
+        scanFails(Kind.UNREACHABLE);
+        assertEnded(ExitCode.AWS, "it is UNREACHABLE");
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
     void aTimeoutDuringTheStartNamesWhatTookTheTime() {
         files.peersFile = Optional.of(Samples.PEERS_FILE.replace("10.0.0.1", "10.0.0.99"));
         startWithTag("c1");
