@@ -76,7 +76,7 @@ public record Fix(List<Step> steps) {
 
     /** Continues the first sentence after these words, such as "Otherwise ". */
     public Fix after(String words) {
-        return withFirstText(text -> words + text);
+        return isEmpty() ? this : withFirstText(text -> words + text);
     }
 
     private Fix withFirstText(UnaryOperator<String> change) {
