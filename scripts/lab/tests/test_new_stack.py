@@ -171,7 +171,7 @@ class NewStackTest(OperatorTest):
             members.used.clear()
             self.assertIn("because the group's tag names cluster", members.run_setup(members.add_nodes(1)))
             self.assertEqual({"new"}, members.greetings())
-            advice = re.findall(r"has a backup of its own. To restore that, run: (etcd-aws [a-z ]+)", members.launch(1, "FAILURE"))[-1]
+            advice = re.findall(r"(?s)has a backup of its own.*?restore that backup:.*?(etcd-aws snapshot [a-z ]+)", members.launch(1, "FAILURE"))[-1]
             self.assertFalse(members.is_healthy(members.nodes[0]))
             members.nodes[0].run(*advice.split(), "--yes")
             self.assertEqual({"new"}, members.greetings())

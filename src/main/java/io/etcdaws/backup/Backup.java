@@ -11,7 +11,8 @@ import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.LostDescription;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -25,13 +26,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,6 @@ public final class Backup {
     private final Snapshots snapshots;
     private Map<SnapshotId, String> dataFiles = Map.of();
     private @Nullable Catalog catalog;
-    private Optional<Snapshot> recovered = Optional.empty();
 
     public Backup(Snapshots snapshots) {
         this.snapshots = snapshots;
@@ -82,6 +82,21 @@ public final class Backup {
                 .toList();
     }
 
+    /** One snapshot with its mark, if it has one. A store may hand it out although it cannot list the others. */
+    public Optional<Snapshot> find(SnapshotId id) throws IOException {
+        try {
+            Optional<Snapshot> listed = catalog().readable().stream()
+                    .filter(it -> it.id().equals(id))
+                    .findFirst();
+            if (listed.isPresent()) {
+                return listed;
+            }
+        } catch (IOException e) {
+            // The snapshot itself tells whether the store answers.
+        }
+        return snapshots.find(id);
+    }
+
     public ChangeFiles changesOf(ClusterId cluster) {
         return snapshots.changesOf(cluster);
     }
@@ -102,56 +117,37 @@ public final class Backup {
 
     // What it lacks.
 
-    /** The snapshots whose description is missing or cannot be read, with the reason. Their data may still be intact. */
-    public Map<SnapshotId, String> unreadable() throws IOException {
+    /** The snapshots that have data, but no description. */
+    List<SnapshotId> undescribed() throws IOException {
         Catalog all = catalog();
-        Map<SnapshotId, String> unreadable = new TreeMap<>(Comparator.comparing(SnapshotId::toString));
-        dataFiles.keySet().forEach(id -> unreadable.put(id, "finds no description of snapshot " + id));
-        all.readable().forEach(snapshot -> unreadable.remove(snapshot.id()));
-        all.unreadable().forEach(it -> unreadable.put(it.id(), it.toString()));
-        dataFiles.forEach((id, url) -> unreadable.computeIfPresent(
-                id, (same, why) -> why + ". To try its data, run: etcd-aws snapshot restore " + Shell.quote(url)));
-        return unreadable;
+        Set<SnapshotId> ids = new HashSet<>(dataFiles.keySet());
+        all.readable().forEach(it -> ids.remove(it.id()));
+        all.unreadable().forEach(it -> ids.remove(it.id()));
+        return ids.stream().sorted(Comparator.comparing(SnapshotId::toString)).toList();
+    }
+
+    Optional<String> urlOfData(SnapshotId id) {
+        return Optional.ofNullable(dataFiles.get(id));
     }
 
     /**
-     * If the newest data lacks its description, makes one, for this reader only. It may be suspect although it has no mark.
+     * Makes a description from the data of {@link #newestUndescribed}. That snapshot may be suspect although it has no mark.
      *
      * @param scratch where the data is unpacked for a moment
      * @param room the most bytes that fit there
      */
-    public Optional<Snapshot> recoverNewest(Path scratch, long room) throws IOException {
-        Catalog all = catalog();
-        Optional<SnapshotId> lost = newestUndescribed();
-        if (recovered.isEmpty() && lost.isPresent()) {
-            recovered = Optional.of(LostDescription.recover(snapshots, lost.get(), scratch, room));
-            catalog = new Catalog(
-                    Stream.concat(recovered.stream(), all.readable().stream()).toList(),
-                    all.unreadable(),
-                    all.unlisted());
-        }
-        return recovered;
+    public Snapshot recover(SnapshotId id, Path scratch, long room) throws IOException {
+        return LostDescription.recover(snapshots, id, scratch, room);
     }
 
-    /** Empty unless it is newer than all whole snapshots. */
-    private Optional<SnapshotId> newestUndescribed() throws IOException {
+    /** The newest snapshot, if it lacks its description. */
+    public Optional<SnapshotId> newestUndescribed() throws IOException {
         List<Snapshot> whole = catalog().readable().stream()
                 .filter(it -> !it.isSuspect() && !it.beforeRestore() && hasDataOf(it))
                 .toList();
         return undescribed().stream()
                 .max(Comparator.comparing(SnapshotId::at))
                 .filter(id -> whole.stream().allMatch(it -> it.id().at().isBefore(id.at())));
-    }
-
-    /** Whether the catalog has a description that {@link #recoverNewest} has made. */
-    public boolean hasRecovered() {
-        return recovered.isPresent();
-    }
-
-    private Set<SnapshotId> undescribed() throws IOException {
-        Set<SnapshotId> ids = unreadable().keySet();
-        catalog().unreadable().forEach(it -> ids.remove(it.id()));
-        return ids;
     }
 
     /** A warning for each snapshot that has only one of its two files. */
@@ -167,13 +163,6 @@ public final class Backup {
                                 .map(it -> "Snapshot " + it.id()
                                         + " cannot be restored, because its data file is missing"))
                 .toList();
-    }
-
-    /** The clusters whose snapshots cannot be listed, with the reason. */
-    public Map<ClusterId, String> unlisted() throws IOException {
-        Map<ClusterId, String> unlisted = new LinkedHashMap<>();
-        catalog().unlisted().forEach((cluster, failure) -> unlisted.put(cluster, String.valueOf(failure.getMessage())));
-        return unlisted;
     }
 
     /** A warning if the group has snapshots but no changes, as in a copy of its directory alone. */
@@ -198,14 +187,23 @@ public final class Backup {
                 snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), false);
     }
 
-    /** Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary. */
-    public Moment resolve(Moment typed, Instant now, Optional<Confirmed> serving, Consumer<String> progress)
+    /**
+     * Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary.
+     * A refusal has the commands for the nearest proven moments.
+     */
+    public Moment resolve(
+            Moment typed,
+            Instant now,
+            Optional<Confirmed> serving,
+            Consumer<String> progress,
+            Function<Moment, ShellCommand> commandFor)
             throws IOException, CommandFailed {
         if (typed.time().isPresent()) {
             return prove(
                     typed.time().get(),
                     new RevisionFinder(snapshots, catalog().readable(), now, serving, true),
-                    progress);
+                    progress,
+                    commandFor);
         }
         long revision = typed.revision().orElse(Long.MAX_VALUE);
         if (serving.isPresent()
@@ -220,7 +218,8 @@ public final class Backup {
         return typed;
     }
 
-    private Moment prove(Instant time, RevisionFinder finder, Consumer<String> progress)
+    private Moment prove(
+            Instant time, RevisionFinder finder, Consumer<String> progress, Function<Moment, ShellCommand> commandFor)
             throws IOException, CommandFailed {
 
         Optional<Moment> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
@@ -240,7 +239,13 @@ public final class Backup {
                                     .problem()
                                     .map(it -> ". Note that etcd-aws " + it.getMessage())
                                     .orElse("")
-                            + ". Nothing was changed. To choose another revision, see etcd-aws history KEY");
+                            + ". Nothing was changed",
+                    e.nearest().stream()
+                            .map(it -> Fix.of(
+                                    "if you mean the state " + it.side() + " that time in cluster "
+                                            + it.moment().cluster().orElseThrow() + ", run",
+                                    commandFor.apply(it.moment())))
+                            .reduce(Fix.NONE, Fix::then));
         }
     }
 

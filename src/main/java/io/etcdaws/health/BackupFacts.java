@@ -1,5 +1,7 @@
 package io.etcdaws.health;
 
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPoint;
@@ -83,7 +85,8 @@ public record BackupFacts(
                         Optional.empty(),
                         snapshots.failedDrill()),
                 drilled.map(id -> snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at())),
-                snapshots.orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
+                new BackupInventory(new Backup(snapshots))
+                        .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
                 newest.isEmpty() ? findLoss(snapshots) : Optional.empty(),
                 newest.isPresent() && settings.changes().interval().isPresent()
                         ? recording.of(snapshots, newest.get())

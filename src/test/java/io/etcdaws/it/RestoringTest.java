@@ -1,12 +1,9 @@
 package io.etcdaws.it;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ClusterTag;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -63,12 +60,19 @@ public abstract class RestoringTest extends WholeProgramTest {
         });
     }
 
-    /** The arguments of the command with which a refusal ends, and some more. */
+    /** The arguments of the last restore or export that a refusal advises, and some more. */
     public static String[] adviceIn(Processes.Result refusal, String... more) {
-        Matcher advice = Pattern.compile(".*run(?: on \\S+)?: etcd-aws (.+) \\(exit code")
-                .matcher(refusal.stderr());
-        assertTrue(advice.find(), refusal::toString);
-        return Stream.concat(Stream.of(advice.group(1).split(" ", -1)), Stream.of(more))
-                .toArray(String[]::new);
+        return adviceIn(refusal.stderr(), more);
+    }
+
+    /** The same for any output. The command must stand alone on its line, also in a log that is written as JSON. */
+    public static String[] adviceIn(String printed, String... more) {
+        String command = Pattern.compile("(?m)^ +etcd-aws (snapshot (?:restore|export) [^\"\n]+)")
+                .matcher(printed.replace("\\n", "\n"))
+                .results()
+                .reduce((earlier, later) -> later)
+                .orElseThrow(() -> new AssertionError("no advice in " + printed))
+                .group(1);
+        return Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(more)).toArray(String[]::new);
     }
 }

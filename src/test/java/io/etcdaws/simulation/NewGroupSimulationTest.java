@@ -36,7 +36,7 @@ final class NewGroupSimulationTest {
     TERMINATE     | does not use s3://old/etcd.db, because the group's tag names
     REFRESH       | does not use s3://old/etcd.db, because the group's tag names
     LOSE_ALL      | does not use s3://old/etcd.db, because the group's tag names
-    REPLACE_GROUP | has a backup of its own. To restore that, run: etcd-aws snapshot restore latest
+    REPLACE_GROUP | has a backup of its own. To fix: restore that backup: etcd-aws snapshot restore latest
     """)
     void aLaterLossNeverGoesBackToTheSource(Step.Kind loss, String reason) {
         Plan plan = new Plan(

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,9 +42,11 @@ public record RevisionFinder(
     /** The message says why, and names the nearest proven moments. */
     public static final class Unproven extends Exception {
         private final long before;
+        private final transient List<Nearest> nearest;
 
-        private Unproven(String message, long before) {
+        private Unproven(String message, long before, List<Nearest> nearest) {
             super(message);
+            this.nearest = nearest;
             this.before = before;
         }
 
@@ -51,7 +54,14 @@ public record RevisionFinder(
         public long before() {
             return before;
         }
+
+        public List<Nearest> nearest() {
+            return nearest;
+        }
     }
+
+    /** Of one cluster, the last proven moment "before" a time that is not proven, or else the first one "after" it. */
+    public record Nearest(String side, Moment moment) {}
 
     private record OfCluster(ClusterId id, MomentProof proof, EvidenceSearch search) {}
 
@@ -160,11 +170,19 @@ public record RevisionFinder(
 
     private Unproven unproven(Instant time, String why, List<OfCluster> nearest, long before) {
         StringBuilder text = new StringBuilder("cannot prove which revision etcd had at " + time + ": " + why);
+        List<Nearest> moments = new ArrayList<>();
         for (OfCluster cluster : nearest) {
-            cluster.proof().before().ifPresent(it -> text.append(describe("before", cluster.id(), it)));
-            cluster.proof().after().ifPresent(it -> text.append(describe("after", cluster.id(), it)));
+            BiConsumer<String, Evidence> add = (side, it) -> {
+                text.append(describe(side, cluster.id(), it));
+                Moment moment = Moment.atRevision(it.revision(), cluster.id());
+                if (moments.stream().noneMatch(known -> known.moment().cluster().equals(moment.cluster()))) {
+                    moments.add(new Nearest(side, moment));
+                }
+            };
+            cluster.proof().before().ifPresent(it -> add.accept("before", it));
+            cluster.proof().after().ifPresent(it -> add.accept("after", it));
         }
-        return new Unproven(text.toString(), before);
+        return new Unproven(text.toString(), before, moments);
     }
 
     private String describe(String side, ClusterId cluster, Evidence moment) {

@@ -1,12 +1,15 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.restore.AdvisedRefusal;
+import io.etcdaws.backup.restore.RefusedChoice;
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Invocation;
@@ -54,7 +57,7 @@ record AsOfAdvice(Session session) {
         } catch (CommandFailed e) {
             throw withHint(e, request);
         } catch (IOException e) {
-            throw withHint(new CommandFailed(ExitCode.of(e), FileErrors.describe(e)), request);
+            throw withHint(new CommandFailed(ExitCode.of(e), FileErrors.problem(e)), request);
         }
     }
 
@@ -70,18 +73,31 @@ record AsOfAdvice(Session session) {
 
     private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
         Optional<BackupLoss> loss = failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
+        Optional<DataVersion> offered =
+                failure instanceof RefusedChoice it ? it.offered().map(Candidate::version) : Optional.empty();
         return loss.map(it -> request.isPresent()
-                        ? AdvisedRefusal.with(it, failure, request.get())
-                        : new CommandFailed(failure.exitCode(), failure.getMessage() + ". " + hint(it, request)))
+                        ? it.addedTo(
+                                failure.problem(),
+                                offered,
+                                request.get().call(),
+                                request.get().wantsLatest())
+                        : failure.problem().and(it.toString()).then(toRead(it)))
+                .map(problem -> new CommandFailed(failure.exitCode(), problem))
                 .orElse(failure);
     }
 
     private String hint(BackupLoss loss, Optional<Restore.Request> request) {
-        Invocation invocation = session.invocation();
         return request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))
                 ? loss.toString()
-                : loss + ". " + BackupLoss.TO_READ + ", run: " + invocation.repeatedWith(invocation.arguments())
-                        + " --as-of " + loss.since();
+                : Fix.of(loss.toString()).then(toRead(loss)).toString();
+    }
+
+    private Fix toRead(BackupLoss loss) {
+        Invocation invocation = session.invocation();
+        return Fix.of(
+                "read the backup as it was before",
+                invocation.repeatedWith(
+                        invocation.arguments(), "--as-of", loss.since().toString()));
     }
 
     private Optional<BackupLoss> findLoss() {

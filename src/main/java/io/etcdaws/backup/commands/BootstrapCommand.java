@@ -1,10 +1,12 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.AdvisedRefusal;
 import io.etcdaws.backup.restore.FirstRestore;
+import io.etcdaws.backup.restore.RefusedChoice;
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -16,10 +18,8 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Restores {@code bootstrap.restore-from} in a new group. {@link FirstRestore} has the steps. */
 public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
@@ -51,9 +51,7 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                 EtcdTool.find(),
                 Restore.Target.toReplace(settings),
                 Restore.Request.unattended(
-                        URI.create(source.url()),
-                        Optional.empty(),
-                        source.acceptsLoss(),
+                        RestoreCall.of(source.url()).acceptingLoss(source.acceptsLoss()),
                         settings.reconcile().timeout()));
         return new Plan(restore, restore.describe(restore.next()));
     }
@@ -73,20 +71,23 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                             List.of(plan.next()),
                             "restored",
                             plan.restore().run().isPresent()));
-        } catch (AdvisedRefusal e) {
-            Restore.Request request = plan.restore().request();
-            throw e.advice().equals(request.exactly()) ? e : withWayOn(e, request);
+        } catch (RefusedChoice e) {
+            RestoreCall call = plan.restore().request().call();
+            throw e.offered().isEmpty() ? e : withWayOn(e, call);
         }
     }
 
     /** A stack terminates this node, so the advice must work elsewhere. */
-    private static CommandFailed withWayOn(AdvisedRefusal refusal, Restore.Request request) {
-        return new CommandFailed(
-                refusal.exitCode(),
-                InspectCommand.advisingExport(refusal)
-                        + ". Then upload that file, and name it in RestoreFrom (bootstrap.restore-from)"
-                        + (request.acceptsLoss()
-                                ? ""
-                                : ". If files are only missing, RestoreAcceptDataLoss (bootstrap.accept-data-loss) is enough"));
+    private static CommandFailed withWayOn(RefusedChoice refusal, RestoreCall call) {
+        Fix export = refusal.problem()
+                .fix()
+                .withEachCommand(
+                        it -> it instanceof RestoreCall restore ? restore.exportingTo(InspectCommand.EXPORTED) : it)
+                .then(
+                        "then upload that file, and name it in RestoreFrom (bootstrap.restore-from)"
+                                + (call.acceptsLoss()
+                                        ? ""
+                                        : ". If files are only missing, RestoreAcceptDataLoss (bootstrap.accept-data-loss) is enough"));
+        return new CommandFailed(refusal.exitCode(), refusal.problem().text(), export);
     }
 }

@@ -4,9 +4,9 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Export;
 import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.model.Shell;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Options;
 import io.etcdaws.platform.cli.Report;
@@ -22,20 +22,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Writes any data that can be restored into a file. {@link Export} has the steps. */
 public final class ExportCommand implements Change<ExportCommand.Plan> {
 
-    private static final Pattern RESTORE =
-            Pattern.compile("etcd-aws snapshot restore (?:--yes )?('[^']*'|\\S*[^\\s.,;])");
-
     record Plan(Export.Made made, Path file) {
 
         Report report(String verb) {
-            List<String> lines =
-                    made.lines().stream().map(it -> withoutRestores(it, file)).toList();
+            List<String> lines = made.lines();
             return Report.of(
                     String.join("\n", lines) + "\n" + verb + " " + file + ": revision " + made.revision(),
                     Map.of("plan", lines, "file", file.toString(), "revision", made.revision()));
@@ -64,17 +58,28 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
     }
 
     @Override
+    public void check(Invocation invocation) throws Misuse {
+        List<String> arguments = invocation.arguments();
+        if (arguments.size() < 2) {
+            throw new Misuse("name the data to export, and then a new file");
+        }
+        String name = arguments.get(1);
+        if (name.isBlank() || name.equals("-") || SnapshotLocations.isUrl(name)) {
+            throw new Misuse("cannot export to '" + name + "': name a new file");
+        }
+        SourceOptions.check(invocation);
+    }
+
+    @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
 
-        Path file = target(session.invocation().arguments());
+        Path file = target(session.invocation().arguments().get(1));
         // Nobody is asked, so only the option accepts a loss.
-        Restore.Request request = SourceOptions.request(session, false, true);
+        Restore.Request request = SourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
         } catch (CommandFailed e) {
-            String advice = String.valueOf(
-                    SourceOptions.withConfiguration(e, session.invocation()).getMessage());
-            throw new CommandFailed(e.exitCode(), withoutRestores(advice, file));
+            throw SourceOptions.withConfiguration(e, session.invocation());
         }
     }
 
@@ -92,20 +97,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
         return new Plan(export.make(), file);
     }
 
-    /** Somebody who wants a file must not be told to replace a cluster. */
-    static String withoutRestores(String advice, Path file) {
-        return RESTORE.matcher(advice)
-                .replaceAll("etcd-aws snapshot export $1 " + Matcher.quoteReplacement(Shell.quote(file.toString())));
-    }
-
-    private static Path target(List<String> arguments) throws Misuse, IOException {
-        if (arguments.size() < 2) {
-            throw new Misuse("name the data to export, and then a new file");
-        }
-        String name = arguments.get(1);
-        if (name.isBlank() || name.equals("-") || SnapshotLocations.isUrl(name)) {
-            throw new Misuse("cannot export to '" + name + "': name a new file");
-        }
+    private static Path target(String name) throws Misuse, IOException {
         Path file = SaveCommand.newFile(Path.of(name).toAbsolutePath());
         Path directory = file.resolveSibling("");
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {

@@ -5,7 +5,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Inspection;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
@@ -18,7 +18,7 @@ import io.etcdaws.platform.config.TypedTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.net.URI;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +28,9 @@ import java.util.TreeMap;
 
 /** Shows an {@link Inspection}. scripts/deploy reads the lines of the text. */
 public final class InspectCommand implements Query {
+    /** A new group can only begin with the latest data of a URL, so any other data must be exported. The advice names this file. */
+    static final String EXPORTED = "etcd.db";
+
     @Override
     public Usage usage() {
         return Usage.of(
@@ -35,7 +38,7 @@ public final class InspectCommand implements Query {
                         "Show the last moment of a backup, and what a new group needs to restore it.")
                 .withDetails(
                         "It reads the descriptions and the last changes, and needs no etcd. It fails if they show that a restore would require "
-                                + DataChoice.ACCEPT_LOSS + ".")
+                                + RestoreCall.ACCEPT_LOSS + ".")
                 .withOptions(BackupAccess.FROM, SourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, Options.CONFIG)
                 .withExample(
                         "snapshot inspect --from s3://my-bucket/etcd/production",
@@ -43,28 +46,30 @@ public final class InspectCommand implements Query {
     }
 
     @Override
+    public void check(Invocation invocation) throws Misuse {
+        if (!invocation.has(BackupAccess.FROM)) {
+            throw new Misuse("name the backup with --from s3://bucket/prefix/GROUP");
+        }
+    }
+
+    @Override
     public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
-        Restore.Request request = Restore.Request.unattended(
-                invocation
-                        .value(BackupAccess.FROM)
-                        .orElseThrow(() -> new Misuse("name the backup with --from s3://bucket/prefix/GROUP")),
-                invocation.value(BackupAccess.AS_OF).map(TypedTime::instant),
-                invocation.has(SourceOptions.ACCEPT_LOSS),
-                session.settings().reconcile().timeout());
+        URI url = invocation.value(BackupAccess.FROM).orElseThrow();
+        RestoreCall call = RestoreCall.of(url.toString())
+                .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
+                .acceptingLoss(invocation.has(SourceOptions.ACCEPT_LOSS))
+                .exportingTo(EXPORTED);
+        Restore.Request request = new Restore.Request(
+                call, Optional.of(url), true, session.settings().reconcile().timeout(), "");
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.ON_DISK)) {
             return report(new AsOfAdvice(session)
                     .around(
                             same -> Inspection.of(RestorePorts.of(same), request, scratch.path()),
                             Optional.of(request)));
         } catch (CommandFailed e) {
-            throw new CommandFailed(e.exitCode(), advisingExport(SourceOptions.withConfiguration(e, invocation)));
+            throw SourceOptions.withConfiguration(e, invocation);
         }
-    }
-
-    /** A new group can only begin with the latest data of a URL, so any other data must be exported. */
-    static String advisingExport(CommandFailed refusal) {
-        return ExportCommand.withoutRestores(String.valueOf(refusal.getMessage()), Path.of("etcd.db"));
     }
 
     private static Report report(Inspection found) {
@@ -76,7 +81,7 @@ public final class InspectCommand implements Query {
             lines.add("last moment: " + last.at().truncatedTo(ChronoUnit.SECONDS) + ", revision " + last.revision());
             lines.add("etcd: " + snapshot.etcdVersion());
             lines.add("database: " + snapshot.size() + " bytes");
-            lines.add("not checked: damage inside the snapshot, which etcd-aws snapshot verify finds");
+            lines.add("not checked: damage inside the snapshot, which only a drill finds");
             lines.add("changes: " + found.changedBytes() + " bytes");
             snapshot.quota().ifPresent(quota -> lines.add("quota: " + quota + " bytes"));
             lines.add("free disk space needed: " + found.diskBytes() + " bytes");

@@ -66,9 +66,15 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     }
 
     @Override
+    public void check(Invocation invocation) throws Misuse {
+        SourceOptions.check(invocation);
+    }
+
+    @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
-        Restore.Request request = SourceOptions.request(session, invocation.has(REPLACE), invocation.has(YES));
+        Restore.Request request =
+                SourceOptions.request(session, call -> call.replacing(invocation.has(REPLACE)), invocation.has(YES));
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
         } catch (CommandFailed e) {

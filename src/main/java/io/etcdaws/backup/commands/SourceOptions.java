@@ -1,11 +1,12 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.restore.AdvisedRefusal;
 import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.restore.DataChoice;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.model.Shell;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Invocation;
@@ -20,6 +21,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** How {@code restore} and {@code export} name their data. */
 final class SourceOptions {
@@ -37,12 +39,11 @@ final class SourceOptions {
             SourceOptions::parseRevision,
             "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
     static final Option<Boolean> ACCEPT_LOSS = Option.flag(
-            DataChoice.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
+            RestoreCall.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
 
     private SourceOptions() {}
 
-    static Restore.Request request(Session session, boolean replace, boolean confirmed) throws Misuse {
-        Invocation invocation = session.invocation();
+    static void check(Invocation invocation) throws Misuse {
         String source = invocation
                 .argument()
                 .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
@@ -51,35 +52,46 @@ final class SourceOptions {
             throw new Misuse("cannot restore from '" + source
                     + "', which is neither s3://bucket/path nor file:///path. Download the file first");
         }
-        Moment until = moment(invocation);
-        if (!until.isLatest() && !source.equals(Restore.Request.LATEST) && location.isEmpty()) {
-            List<String> arguments = new ArrayList<>(invocation.arguments());
-            arguments.set(0, Restore.Request.LATEST);
-            throw new Misuse((invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '"
-                    + source + "' already names the data. For this group's data at that moment, run: "
-                    + invocation.repeatedWith(arguments));
+        if (invocation.has(AT) && invocation.has(REVISION)) {
+            throw new Misuse("give either --at or --revision");
         }
+        if (!moment(invocation).isLatest() && !source.equals(RestoreCall.LATEST) && location.isEmpty()) {
+            List<String> arguments = new ArrayList<>(invocation.arguments());
+            arguments.set(0, RestoreCall.LATEST);
+            throw new Misuse(
+                    (invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '" + source
+                            + "' already names the data",
+                    Fix.of("for this group's data at that moment, run", invocation.repeatedWith(arguments)));
+        }
+    }
+
+    /** The function adds what only the command knows. */
+    static Restore.Request request(Session session, UnaryOperator<RestoreCall> completed, boolean confirmed) {
+        Invocation invocation = session.invocation();
+        String source = invocation.argument().orElseThrow();
         invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
+        RestoreCall call = RestoreCall.of(source)
+                .at(moment(invocation))
+                .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
+                .acceptingLoss(invocation.has(ACCEPT_LOSS));
         return new Restore.Request(
-                source,
-                location,
-                until,
-                invocation.value(BackupAccess.AS_OF).map(TypedTime::instant),
-                replace,
-                invocation.has(ACCEPT_LOSS),
+                completed.apply(call),
+                SnapshotLocations.parseArgument(source),
                 confirmed,
                 session.settings().reconcile().timeout(),
                 typed(AT, invocation) + typed(BackupAccess.AS_OF, invocation));
     }
 
-    /** Completes the advised command with the configuration of this one. */
+    /** Completes the advised restores and exports with the configuration of this one. */
     static CommandFailed withConfiguration(CommandFailed failure, Invocation invocation) {
-        String option = invocation
+        Problem problem = failure.problem();
+        return invocation
                 .value(Options.CONFIG)
-                .filter(file -> failure instanceof AdvisedRefusal)
-                .map(file -> " " + Options.CONFIG.name() + " " + Shell.quote(file.toString()))
-                .orElse("");
-        return new CommandFailed(failure.exitCode(), failure.getMessage() + option);
+                .map(file -> problem.fix()
+                        .withEachCommand(it ->
+                                it instanceof RestoreCall ? OwnCommand.withConfiguration(it, file.toString()) : it))
+                .map(fix -> new CommandFailed(failure.exitCode(), problem.text(), fix))
+                .orElse(failure);
     }
 
     private static Moment parseRevision(String text) {
@@ -102,10 +114,7 @@ final class SourceOptions {
                 .orElse("");
     }
 
-    private static Moment moment(Invocation invocation) throws Misuse {
-        if (invocation.has(AT) && invocation.has(REVISION)) {
-            throw new Misuse("give either --at or --revision");
-        }
+    private static Moment moment(Invocation invocation) {
         return invocation
                 .value(AT)
                 .map(time -> Moment.at(time.instant()))

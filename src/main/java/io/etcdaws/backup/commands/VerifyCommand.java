@@ -1,13 +1,19 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.V2Keys;
 import io.etcdaws.backup.drill.LocalDrill;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.rules.restore.DataRanking;
+import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -52,21 +58,25 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
             opened.backup().incomplete().forEach(session.terminal().errors()::println);
         }
         return new Plan(
-                find(opened.backup().files(), session.invocation().argument()),
+                find(opened, session.invocation().argument()),
                 opened.backup().files(),
                 opened.seen().filter(any -> !session.invocation().has(BackupAccess.AS_OF)));
     }
 
-    /** The snapshot of that name, or the newest. */
-    private static Snapshot find(Snapshots snapshots, Optional<String> name) throws IOException, CommandFailed {
+    /** The snapshot of that name, or the one that a restore would begin with. */
+    private static Snapshot find(BackupAccess.Opened opened, Optional<String> name) throws IOException, CommandFailed {
         Optional<SnapshotId> id = name.isPresent()
                 ? SnapshotId.parse(name.get())
-                : snapshots.list().stream().findFirst();
-        Optional<Snapshot> found = id.isPresent() ? snapshots.find(id.get()) : Optional.empty();
+                : new DataRanking(Intent.plainLatest(), new BackupInventory(opened.backup()).snapshots(opened.seen()))
+                        .toVerify();
+        Optional<Snapshot> found = id.isPresent() ? opened.backup().files().find(id.get()) : Optional.empty();
         return found.orElseThrow(() -> new CommandFailed(
                 ExitCode.CONFIGURATION,
-                name.map(text -> "there is no snapshot " + text + "; see etcd-aws snapshot list")
-                        .orElse("there is no snapshot yet; save one with etcd-aws snapshot save")));
+                name.map(text -> new Problem(
+                                "there is no snapshot " + text,
+                                Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)))
+                        .orElse(new Problem(
+                                "there is no snapshot yet", Fix.of("save one", OwnCommand.SAVE_SNAPSHOT)))));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.snapshot.Drill;
@@ -65,7 +66,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             String report = check(data, snapshot, live, start);
             Files.delete(file);
             ScratchDirectory.deleteTree(data);
-            ReplayDrill changes = new ReplayDrill(replay, backup, place, directory);
+            ReplayDrill changes = new ReplayDrill(replay, new BackupInventory(backup), place, directory);
             return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
         } finally {
             AtExit.cancelIfBegun();

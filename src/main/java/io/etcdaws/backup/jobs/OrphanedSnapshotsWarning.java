@@ -1,5 +1,7 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStores;
@@ -59,9 +61,10 @@ public final class OrphanedSnapshotsWarning implements RoundListener {
         URI location = settings.snapshots().location().orElseThrow();
         try (SnapshotStore store =
                 SnapshotStores.open(location, settings, seen.self().region(), system)) {
-            Snapshots.of(store, seen.group().name())
+            new BackupInventory(new Backup(Snapshots.of(store, seen.group().name())))
                     .orphaned(Optional.empty(), seen.tag(), Instant.now())
-                    .ifPresent(earlier -> log.warn("this group is about to form an empty cluster: {}", earlier));
+                    .ifPresent(
+                            earlier -> log.warn("this group is about to form an empty cluster: {}", earlier.problem()));
         } catch (IOException | RuntimeException e) {
             // The job for snapshots reports a store that fails, and looks again.
             log.debug("cannot look for earlier snapshots in {}", location, e);

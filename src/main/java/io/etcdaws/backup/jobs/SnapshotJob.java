@@ -1,5 +1,7 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotListing;
@@ -154,7 +156,9 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 () -> log.info("another node has just saved this snapshot"));
         SnapshotListing listing = list(snapshots, known, known.ahead(), occasion);
         if (before.saved().isEmpty()) {
-            snapshots.orphaned(Optional.of(cluster(occasion)), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
+            new BackupInventory(new Backup(snapshots))
+                    .orphaned(Optional.of(cluster(occasion)), seen.tag(), now)
+                    .ifPresent(it -> log.warn("{}", it.problem()));
         }
         return state -> succeeded(listing, saved.filter(it -> !it.isSuspect()).or(state::saved), occasion);
     }

@@ -36,7 +36,26 @@ public record Replay(EtcdTool tool, Applier etcd) {
      * @param from the revision of the snapshot, which may be above the one in its description
      * @param revision is above that of the changes if the snapshot had all of them, and more
      */
-    public record Result(Path database, long from, long revision, ReplayProof proof) {}
+    public record Result(Path database, long from, long revision, ReplayProof proof) {
+        /** What the replay of these changes has done and proven, for people. */
+        public String describe(FetchedChanges changes) {
+            if (from == revision) {
+                return "The snapshot needs no replay: it has revision " + revision;
+            }
+            String replayed = "Replayed " + (revision - from) + " recorded revisions, up to revision " + revision
+                    + changes.at().map(at -> " of " + at).orElse("") + ". ";
+            long hashed = changes.hash().map(RecordedHash::revision).orElse(0L);
+            return replayed
+                    + switch (proof) {
+                        case SAME_KEYS -> "The recorded hash proves the keys up to revision " + hashed;
+                        case OTHER_KEYS -> "The keys at revision " + hashed + " differ from those that the cluster had";
+                        case NONE ->
+                            hashed == 0
+                                    ? "No hash was recorded for them"
+                                    : "The recorded hash cannot be compared with them";
+                    };
+        }
+    }
 
     public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws Drill.Skipped {
         return new Replay(tool, new ReplayingEtcd(ScratchEtcd.installedEtcd(), client));

@@ -1,12 +1,16 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.Advice;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.WantedData;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.ClusterId;
@@ -17,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link Restoring} decides. */
 final class Fencing {
@@ -30,6 +35,7 @@ final class Fencing {
     private final RestoredData data;
     private final EtcdTool tool;
     private Optional<RevisionLimit> limit = Optional.empty();
+    private Optional<WantedData> wanted = Optional.empty();
 
     Fencing(GroupWatch group, RestoredData data, EtcdTool tool) {
         this.group = group;
@@ -41,22 +47,25 @@ final class Fencing {
 
     void begin(ClusterId restored, RestorePlan.Begin plan, Observation seen) throws CommandFailed, IOException {
         limit = plan.choice().limit(plan.data());
+        wanted = plan.choice().wanted(plan.data());
         claim(restored, seen);
     }
 
     /** Continues with the tag of an interrupted run. */
     void resume(Observation seen) {
         limit = seen.tag().flatMap(ClusterTag::limit);
+        wanted = seen.tag().flatMap(ClusterTag::restore).flatMap(ClusterTag.PendingRestore::wanted);
     }
 
     /** Returns when the restored cluster may start. The old data of this node must be set aside. */
     void await(ClusterId restored, Node self) throws CommandFailed, IOException {
-        Optional<RevisionLimit> limitWhileLost = data.limitWhileLost();
-        if (limitWhileLost.isPresent() && data.keptExceeds(limitWhileLost.get(), tool)) {
-            cancel(self.id(), "Its cluster may have accepted writes since then", restored, self);
-        }
-        if (limit.isPresent() && data.keptExceeds(limit.get(), tool)) {
-            cancelOrGiveUp(self.id(), restored, self);
+
+        for (RevisionLimit shown : Stream.concat(limit.stream(), data.ownLimit().stream())
+                .distinct()
+                .toList()) {
+            if (data.keptExceeds(shown, tool)) {
+                cancelOrGiveUp(self.id(), restored, self);
+            }
         }
         awaitOthers(restored, self);
     }
@@ -64,13 +73,19 @@ final class Fencing {
     private void claim(ClusterId restored, Observation seen) throws CommandFailed, IOException {
         try {
             ports.aws()
-                    .writeTag(Restoring.tag(restored, seen, request.replace()).withLimit(limit), seen);
+                    .writeTag(
+                            Restoring.tag(restored, seen, request.replace())
+                                    .withLimit(limit)
+                                    .withWanted(wanted),
+                            seen);
         } catch (CommandFailed e) {
-            throw new AdvisedRefusal(
+            Terms terms = new Terms(
+                    request.call(), false, data.wentBack(request.call().data()));
+            throw new CommandFailed(
                     e.exitCode(),
-                    e.getMessage() + ". If AWS has applied the tag nevertheless, the group waits for this restore",
-                    "To finish it",
-                    request.again(data.wentBack(request.data())));
+                    e.problem()
+                            .and("If AWS has applied the tag nevertheless, the group waits for this restore")
+                            .then(Fix.of("finish the restore", terms.again())));
         }
     }
 
@@ -122,8 +137,10 @@ final class Fencing {
             }
             group.pause(
                     soFar,
-                    "a node can still start the old cluster. Gave up waiting for " + open
-                            + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
+                    new Problem(
+                            "a node can still start the old cluster. Gave up waiting for " + open,
+                            Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD)
+                                    .then("then run this command again")));
             seen = group.observe();
             Restoring.Start next = Restoring.mayStart(restored, seen);
             answers = next.equals(start) ? answers + 1 : 1;
@@ -144,19 +161,19 @@ final class Fencing {
                         + " later writes, add --replace");
     }
 
-    /** An instance has newer data than the plan showed. Only a repeated command can have accepted that loss. */
+    /** An instance has newer data than the plan showed. Only a repeated command can have given that up. */
     private void cancelOrGiveUp(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
-        if (request.acceptsLoss()) {
+        if (request.call().acceptsLoss()) {
             limit = Optional.empty();
             claim(restored, group.requireMayBegin());
             return;
         }
-        cancel(newer, "To lose that data, add " + DataChoice.ACCEPT_LOSS, restored, self);
+        cancel(newer, restored, self);
     }
 
-    private void cancel(InstanceId newer, String remark, ClusterId restored, Node self)
-            throws CommandFailed, IOException {
-        Optional<RevisionLimit> limitWhileLost = data.limitWhileLost();
+    private void cancel(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
+
+        Optional<RevisionLimit> ownLimit = data.ownLimit();
         // A node that confirms at this moment writes the restore into the tag again.
         Supplier<Duration> sinceTag = ports.machine().stopwatch();
         Supplier<Duration> waited = ports.machine().stopwatch();
@@ -164,7 +181,8 @@ final class Fencing {
             Observation seen = group.observe();
             Optional<ClusterTag> before = seen.tag()
                     .flatMap(ClusterTag::limit)
-                    .or(() -> limitWhileLost)
+                    .or(() -> limit)
+                    .or(() -> ownLimit)
                     .flatMap(it -> Restoring.withdrawn(restored, it.cluster(), seen));
             if (before.isPresent()) {
                 ports.aws().writeTag(before.get(), seen);
@@ -174,10 +192,14 @@ final class Fencing {
         } while (sinceTag.get().compareTo(TIME_TO_SEE_TAG) < 0 && waited.get().compareTo(request.timeout()) < 0);
         data.putBack(self.id());
         data.cleanUp();
-        throw new AdvisedRefusal(
+        throw new CommandFailed(
                 ExitCode.REFUSED,
-                "this restore was cancelled, because " + newer + " has newer data than the plan showed. " + remark,
-                "To restore it, unless its cluster serves again",
-                Advice.latestOn(newer));
+                "this restore was cancelled, because " + newer
+                        + " has newer data than the plan showed. Its cluster may have accepted writes since then. Only --replace with "
+                        + RestoreCall.ACCEPT_LOSS + " gives up such data",
+                Fix.on(
+                        newer,
+                        "restore that data, unless its cluster serves again",
+                        RestoreCall.of(RestoreCall.LATEST)));
     }
 }

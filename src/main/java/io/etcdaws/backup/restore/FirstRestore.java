@@ -1,12 +1,13 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.Advice;
-import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.NewGroup;
 import io.etcdaws.backup.snapshot.BootstrapMark;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -55,8 +56,8 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
             } else if (isOver(waited)) {
                 throw new CommandFailed(
                         ExitCode.TIMED_OUT,
-                        "gave up waiting for the first restore: " + step.why()
-                                + ". Run on each node: etcd-aws snapshot bootstrap");
+                        "gave up waiting for the first restore: " + step.why(),
+                        Fix.of("on each node, run", OwnCommand.BOOTSTRAP));
             }
             ports.machine().sleep(PAUSE);
         }
@@ -64,9 +65,10 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
 
     public String describe(NewGroup.Step step) {
         String action = switch (step.action()) {
-            case SKIP -> "This node does not use " + request.source();
+            case SKIP -> "This node does not use " + request.call().source();
             case WAIT -> "This node waits";
-            case RESTORE -> "It is this node's turn to restore " + request.source();
+            case RESTORE ->
+                "It is this node's turn to restore " + request.call().source();
         };
         return action + ", because " + step.why();
     }
@@ -76,7 +78,9 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
     }
 
     private ClusterId restore(Observation seen) throws CommandFailed, IOException {
-        UsedOnce gate = new UsedOnce(ports.stores().snapshotsForSaving(seen).orElseThrow(), request.source());
+        UsedOnce gate = new UsedOnce(
+                ports.stores().snapshotsForSaving(seen).orElseThrow(),
+                request.call().source());
         try (Restore restore = new Restore(ports, tool, target, request, gate)) {
             return restore.apply(restore.plan());
         }
@@ -86,7 +90,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
     private record UsedOnce(Snapshots own, String source) implements Restore.Gate {
         @Override
         public void beforeBeginning(Observation seen) throws CommandFailed, IOException {
-            Optional<String> objection = NewGroup.objection(seen, trace(), source);
+            Optional<Problem> objection = NewGroup.objection(seen, trace(), source);
             if (objection.isPresent()) {
                 throw new CommandFailed(ExitCode.REFUSED, objection.get());
             }
@@ -96,9 +100,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
         public void beforePlacing(ClusterId restored) throws CommandFailed, IOException {
             if (!new BootstrapMark(own.group()).write(restored, source)) {
                 throw new CommandFailed(
-                        ExitCode.REFUSED,
-                        "this group has restored a backup before. To finish this restore nevertheless, and lose any later writes, "
-                                + Advice.of(source, Moment.LATEST, false).instruction());
+                        ExitCode.REFUSED, "this group has restored a backup before", NewGroup.toRestoreByHand(source));
             }
         }
 

@@ -1,10 +1,14 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Loss;
+import io.etcdaws.backup.rules.restore.NodeLosses;
+import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.membership.rules.UnknownFormat;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.time.Duration;
@@ -26,7 +30,9 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
     Observation requireMayBegin() throws CommandFailed {
         Observation seen = observe();
         refuse(Restoring.mayBegin(seen, request.replace()));
-        requireUnchanged(request.criteria(request.until(), false).whyNodesMayServe(seen));
+        requireUnchanged(NodeLosses.silentMajority(seen)
+                .filter(it -> !Terms.unattended(request.call()).accept(it.need()))
+                .map(Loss::text));
         return seen;
     }
 
@@ -42,7 +48,7 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
         }
     }
 
-    void pause(Duration waited, String why) throws CommandFailed {
+    void pause(Duration waited, Problem why) throws CommandFailed {
         if (waited.compareTo(request.timeout()) > 0) {
             throw new CommandFailed(ExitCode.TIMED_OUT, why);
         }

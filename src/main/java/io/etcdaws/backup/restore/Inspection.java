@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -21,21 +22,15 @@ public record Inspection(Candidate data, Optional<Snapshot> snapshot, long chang
     public static Inspection of(RestorePorts ports, Restore.Request request, Path scratch)
             throws CommandFailed, IOException {
         try (Workspace workspace = new Workspace(scratch.resolve("work"))) {
-            FoundSource found =
-                    new OtherLocation(ports, workspace, request.location().orElseThrow(), request).find();
-            Source source = found.source();
-            List<String> warnings = new ArrayList<>(found.warnings());
-            if (source.changes().isPresent()) {
-                ReplayPlan plan = new ReplayPlan(request.criteria(request.until(), false), found.adviser());
-                warnings.addAll(plan.check(source.changes().get()));
-                warnings.addAll(plan.checkSuspect(source.changes().get()));
-            }
-            RestorePlanner.requireLatest(ports, request, found, Optional.empty());
+            Chooser chooser = new Search(ports, workspace, request).withoutGroup();
+            Source source = chooser.choose();
+            List<String> warnings =
+                    new ArrayList<>(chooser.lines(source.candidate().version().revision()));
             source.description().flatMap(Snapshot::doubt).ifPresent(warnings::add);
             return new Inspection(
                     source.candidate(),
                     source.description(),
-                    source.changes().map(it -> it.fetched().bytes()).orElse(0L),
+                    source.changes().map(FetchedChanges::bytes).orElse(0L),
                     warnings);
         }
     }

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Finding;
+import io.etcdaws.backup.rules.restore.Inventory;
 import io.etcdaws.backup.rules.restore.OutsideMembers;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -22,27 +22,26 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Asks EC2 and the old members whether any of them is outside the group. {@link OutsideMembers} decides. */
-record OutsideSearch(RestorePorts ports, RestoredData data, DataChoice choice) {
+record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory) {
 
-    /** Fails if they could keep the old cluster running. Returns why one of them may have newer data than the chosen one. */
-    Optional<String> check(Candidate chosen, Observation seen) throws CommandFailed {
-        Optional<ClusterId> replaced = DataVersion.newestCluster(
-                choice.known().candidates().stream().map(Candidate::version).toList(), seen.tag());
+    /** Fails if they could keep the old cluster running. Returns those that have data of the same cluster as the chosen data. */
+    List<Finding.Outsider> find(Candidate chosen, Observation seen) throws CommandFailed {
+        Optional<ClusterId> replaced = inventory.newestCluster();
         Optional<ClusterId> restored = chosen.version().cluster();
         if (replaced.isPresent() && !replaced.equals(restored)) {
-            find(replaced.get(), seen);
+            membersOf(replaced.get(), seen);
         }
         return restored.isEmpty()
-                ? Optional.empty()
-                : find(restored.get(), seen).stream()
-                        .flatMap(address ->
-                                choice.objection(chosen, address, ports.peers().revision(address)).stream())
-                        .findFirst();
+                ? List.of()
+                : membersOf(restored.get(), seen).stream()
+                        .map(it -> new Finding.Outsider(
+                                restored.get(), it, ports.peers().revision(it)))
+                        .toList();
     }
 
-    private Set<Address> find(ClusterId cluster, Observation seen) throws CommandFailed {
+    private Set<Address> membersOf(ClusterId cluster, Observation seen) throws CommandFailed {
         List<List<Candidate.KnownMember>> lists =
-                choice.known().listing(cluster).stream().map(this::membersIn).toList();
+                inventory.listing(cluster).stream().map(this::membersIn).toList();
         List<Candidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
         Map<Address, PeerState> answers = ports.peers()
                 .probe(all.stream()

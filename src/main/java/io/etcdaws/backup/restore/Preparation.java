@@ -5,6 +5,8 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.ExpectedQuota;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.ReplayProof;
 import io.etcdaws.backup.rules.restore.RestoredRevision;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -13,6 +15,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.files.FileErrors;
@@ -25,9 +28,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
-record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
+record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Policy policy) {
     /**
      * A data directory that is not in place.
      *
@@ -36,12 +40,12 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
      */
     record Prepared(Candidate data, Path directory, List<String> findings) {}
 
-    /** A database with all that is to be restored. */
-    record Database(Candidate data, Path file) {}
+    /** A database with all that is to be restored. The findings are for the operator. */
+    record Database(Candidate data, Path file, ReplayProof proof, List<String> findings) {}
 
-    Prepared prepare(Source source, long highestRevision, Node self) throws IOException, CommandFailed {
-        List<String> findings = new ArrayList<>();
-        Database database = database(source, findings);
+    Prepared prepare(Source source, Database database, long highestRevision, Node self)
+            throws IOException, CommandFailed {
+        List<String> findings = new ArrayList<>(database.findings());
         fitQuota(database, source, findings);
         Candidate data = database.data();
         long size = Files.size(database.file());
@@ -62,9 +66,28 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         return new Prepared(data, directory, findings);
     }
 
-    /** Fetches and checks the data, and replays its changes. Adds what the operator should know to the findings. */
-    Database database(Source source, List<String> findings) throws IOException, CommandFailed {
-        return source.changes().isPresent() ? replayed(source, findings) : fetched(source, findings);
+    /** Fetches and checks the data, and replays its changes. It must not be later than the moment. */
+    Database database(Source source, Moment until) throws IOException, CommandFailed {
+        for (String ofEarlierData : List.of("snapshot", "replay")) {
+            ScratchDirectory.deleteTree(workspace.file(ofEarlierData));
+        }
+        Database database =
+                source.changes().isPresent() ? replayed(source, source.changes().get()) : fetched(source);
+        if (until.exact() && until.revision().isPresent()) {
+            long revision = source.changes().isPresent()
+                    ? database.data().version().revision()
+                    : Replay.revisionOf(database.file());
+            if (!until.includes(revision)) {
+                throw new TooLate(source.nameOfFile() + " has the changes up to revision " + revision + " already");
+            }
+            if (revision < source.candidate().version().revision()) {
+                throw new DamagedSnapshot(
+                        source.nameOfFile(),
+                        "it has revision " + revision + ", but its description says "
+                                + source.candidate().version().revision());
+            }
+        }
+        return database;
     }
 
     /** See {@link QuotaFit}. */
@@ -78,63 +101,45 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
                 .apply(database.file(), findings);
     }
 
-    private Database fetched(Source source, List<String> findings) throws IOException, CommandFailed {
+    private Database fetched(Source source) throws IOException, CommandFailed {
         SnapshotFile file = fetch(source);
-        source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
         Candidate data = source.candidate();
         boolean unchecked = data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum();
-        return new Database(unchecked ? data.at(tool.revision(data.description(), file.path())) : data, file.path());
+        return new Database(
+                unchecked ? data.at(tool.revision(data.description(), file.path())) : data,
+                file.path(),
+                ReplayProof.NONE,
+                doubtAbout(source).toList());
     }
 
-    /** A snapshot that is damaged, or has later changes than its description says, costs nothing if the one before it leads as far. */
-    private Database replayed(Source source, List<String> findings) throws IOException, CommandFailed {
-        ReplaySources.After changes = source.changes().orElseThrow();
-        try {
-            return replay(source, changes, findings);
-        } catch (DamagedSnapshot | TooLate e) {
-            ScratchDirectory.deleteTree(workspace.file("snapshot"));
-            Optional<Source> earlier = changes.fromEarlierSnapshot();
-            if (earlier.isEmpty()) {
-                throw e;
-            }
-            findings.add("Beginning with an earlier snapshot and its users and roles, because " + e.getMessage());
-            return replayed(earlier.get(), findings);
-        }
+    private static Stream<String> doubtAbout(Source source) {
+        return source.description().flatMap(Snapshot::doubt).stream();
     }
 
-    private Database replay(Source source, ReplaySources.After after, List<String> findings)
-            throws IOException, CommandFailed {
-        FetchedChanges changes = after.fetched();
-        List<String> suspect = plan.checkSuspect(after);
+    private Database replayed(Source source, FetchedChanges changes) throws IOException, CommandFailed {
         workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
-        Path snapshot = fetch(source.as(after.snapshot())).path();
+        Path snapshot = fetch(source).path();
         Path directory = workspace.file("replay");
         Replay.Result result = ports.operator()
                 .progress("Replaying the recorded changes")
                 .during(() -> ports.machine().replay(tool).onto(snapshot, changes, directory));
-        if (result.revision() > changes.revision() && !plan.request().until().isLatest()) {
-            throw new TooLate(
-                    after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
-        }
-        Optional<String> objection = result.proof().objection(plan.request().acceptsLoss());
-        if (objection.isPresent()) {
-            throw plan.adviser().unproven(objection.get(), after.reached());
-        }
-        findings.add(ReplayPlan.describe(result, changes));
-        findings.addAll(suspect);
-        source.description().flatMap(Snapshot::doubt).ifPresent(findings::add);
-        return new Database(source.candidate().at(result.revision()), result.database());
+        return new Database(
+                source.candidate().at(result.revision()),
+                result.database(),
+                result.proof(),
+                Stream.concat(Stream.of(result.describe(changes)), doubtAbout(source))
+                        .toList());
     }
 
     /** Clients went on writing while the snapshot began. */
-    private static final class TooLate extends IOException {
+    static final class TooLate extends IOException {
         TooLate(String message) {
             super(message);
         }
     }
 
     private SnapshotFile fetch(Source source) throws IOException, CommandFailed {
-        String name = source.candidate().description();
+        String name = source.nameOfFile();
         workspace.requireRoom(name, source.size().orElse(0));
         try (InputStream opened = source.opener().open();
                 InputStream stream =
@@ -143,7 +148,9 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         } catch (DamagedSnapshot | SnapshotFile.Refused e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException("cannot fetch " + name + ": " + FileErrors.describe(e), e.getCause());
+            IOException failure = new IoProblem(FileErrors.problem(e).after("cannot fetch " + name + ": "));
+            failure.initCause(e.getCause());
+            throw failure;
         }
     }
 

@@ -1,9 +1,11 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.Advice;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.restore.Finding;
+import io.etcdaws.backup.rules.restore.Loss;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -11,6 +13,9 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
@@ -29,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -58,102 +64,34 @@ public final class Restore implements Closeable {
     /**
      * The operator's request.
      *
-     * @param source the data to restore: {@code latest}, an id, a file, a URL, or {@code -} for standard input
      * @param location the source, if it is a URL
-     * @param until the latest data must not be later than this
-     * @param asOf the time of the backup that is read, unless it is the present one
-     * @param replace whether a cluster that serves may be replaced
-     * @param acceptsLoss whether {@code latest} may be older than data that this node cannot get
      * @param confirmed whether the operator has agreed before seeing the plan
      * @param timeout how long the restore waits for the other nodes, and for etcd
      * @param typedTimes the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
      */
     public record Request(
-            String source,
-            Optional<URI> location,
-            Moment until,
-            Optional<Instant> asOf,
-            boolean replace,
-            boolean acceptsLoss,
-            boolean confirmed,
-            Duration timeout,
-            String typedTimes) {
-
-        public static final String LATEST = Advice.LATEST;
-
-        /** With exact times, if any. */
-        public Request(
-                String source,
-                Optional<URI> location,
-                Moment until,
-                Optional<Instant> asOf,
-                boolean replace,
-                boolean acceptsLoss,
-                boolean confirmed,
-                Duration timeout) {
-            this(source, location, until, asOf, replace, acceptsLoss, confirmed, timeout, "");
-        }
-
-        /** Asks for the latest data at a URL. Nobody confirms the plan, so only the option accepts a loss. */
-        public static Request unattended(URI url, Optional<Instant> asOf, boolean acceptsLoss, Duration timeout) {
-            return new Request(
-                    url.toString(), Optional.of(url), Moment.LATEST, asOf, false, acceptsLoss, true, timeout);
+            RestoreCall call, Optional<URI> location, boolean confirmed, Duration timeout, String typedTimes) {
+        /** With {@code --yes}, and with exact times, if any. */
+        public static Request unattended(RestoreCall call, Duration timeout) {
+            return new Request(call, SnapshotLocations.parseArgument(call.source()), true, timeout, "");
         }
 
         /** Whether it asks for the end of a backup, and not for a snapshot or a moment. */
         public boolean wantsLatest() {
-            return (isLatest() || location.isPresent()) && until.isLatest();
+            return (call.isLatest() || location.isPresent()) && call.until().isLatest();
         }
 
-        /** The same command with exact times. */
-        public Advice exactly() {
-            return new Advice(source, until, asOf, replace, acceptsLoss, Optional.empty());
-        }
-
-        /** The same command for later, when the cluster may serve again. */
-        Advice again(boolean goesBack) {
-            return new Advice(
-                    source, until, asOf, criteria(until, goesBack).repeatsReplace(), acceptsLoss, Optional.empty());
-        }
-
-        /** Whether a snapshot without a description may lead to the data, and one that cannot be read is no obstacle. */
-        boolean trustsAnySnapshot() {
-            return acceptsLoss && until.revision().isPresent();
+        /** Whether the restore goes on although the old cluster serves. */
+        boolean replace() {
+            return call.replace();
         }
 
         /** What two runs of one command line have in common. */
         String typed() {
+            Moment until = call.until();
             return typedTimes.isEmpty()
-                    ? data()
-                    : source + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
-        }
-
-        public boolean isLatest() {
-            return source.equals(LATEST);
-        }
-
-        /** The request of an operator who runs the advised command in the same way as this one. */
-        public Request following(Advice advice) {
-            return new Request(
-                    advice.source(),
-                    SnapshotLocations.parseArgument(advice.source()),
-                    advice.until(),
-                    advice.asOf(),
-                    advice.replace(),
-                    advice.acceptsLoss(),
-                    confirmed,
-                    timeout);
-        }
-
-        DataChoice.Criteria criteria(Moment resolved, boolean goesBack) {
-            return new DataChoice.Criteria(!isLatest(), resolved, goesBack, replace, acceptsLoss);
-        }
-
-        /** The data that is asked for. */
-        String data() {
-            return source
-                    + until.asOption()
-                    + asOf.map(time -> " --as-of " + time).orElse("");
+                    ? call.data()
+                    : call.source() + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
         }
     }
 
@@ -239,16 +177,16 @@ public final class Restore implements Closeable {
 
     /** A relative time has moved since a run that cannot be finished. Only the operator knows which of the two is meant. */
     private void requireSameTimes() throws CommandFailed, IOException {
-        Optional<String> begun = data.begun().filter(it -> !it.equals(request.data()));
+        Optional<String> begun =
+                data.begun().filter(it -> !it.equals(request.call().data()));
         if (begun.isPresent() && data.wasTypedAs(request.typed())) {
-            Advice earlier = request.exactly().withTimesOf(begun.get());
-            throw new AdvisedRefusal(
+            throw new CommandFailed(
                     ExitCode.REFUSED,
                     "the same command was interrupted on this node. It meant " + begun.get() + " then, and means "
-                            + request.data()
-                            + " now. Nothing was changed. Give the exact time",
-                    "To restore what it meant then",
-                    earlier);
+                            + request.call().data() + " now. Nothing was changed",
+                    Fix.of(
+                            "give the exact time. To restore what it meant then, run",
+                            request.call().withTimesOf(begun.get())));
         }
     }
 
@@ -289,7 +227,12 @@ public final class Restore implements Closeable {
         if (!request.confirmed()
                 && !ports.operator()
                         .confirm("Replace the data of group "
-                                + plan.choice().seen().group().name() + "?")) {
+                                + plan.choice()
+                                        .inventory()
+                                        .group()
+                                        .orElseThrow()
+                                        .group()
+                                        .name() + "?")) {
             throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
         takeLock();
@@ -299,14 +242,15 @@ public final class Restore implements Closeable {
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
     private boolean isSameRequest() throws CommandFailed, IOException {
         Optional<String> begun = data.begun();
-        boolean same = begun.equals(Optional.of(request.data())) || data.wasTypedAs(request.typed());
-        if (begun.isEmpty() || (same && !data.isNewerThanRestore(Path.of(request.source())))) {
+        boolean same = begun.equals(Optional.of(request.call().data())) || data.wasTypedAs(request.typed());
+        if (begun.isEmpty()
+                || (same && !data.isNewerThanRestore(Path.of(request.call().source())))) {
             return true;
         }
         if (!request.replace() && same) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    request.source()
+                    request.call().source()
                             + " has changed since its restore was interrupted. Add --replace to restore its new content");
         }
         if (!request.replace()) {
@@ -314,14 +258,14 @@ public final class Restore implements Closeable {
                     ExitCode.REFUSED,
                     "a restore of " + begun.get()
                             + " was interrupted on this node. Run that command again to finish it,"
-                            + " or add --replace to restore " + request.data() + " instead");
+                            + " or add --replace to restore " + request.call().data() + " instead");
         }
         return false;
     }
 
     private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
         Observation seen = group.requireMayBegin();
-        if (!request.replace() && plan.choice().known().mayRecover(plan.data(), seen)) {
+        if (!request.replace() && plan.choice().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
         }
         Optional<ClusterTag> present = Restoring.presentTag(seen);
@@ -348,10 +292,11 @@ public final class Restore implements Closeable {
 
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
     private ClusterId claimWith(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
-        GroupWatch.requireUnchanged(new OutsideSearch(ports, data, plan.choice()).check(plan.data(), before));
+        Choice choice = plan.choice();
+        List<Finding.Outsider> outside = new OutsideSearch(ports, data, choice.inventory()).find(plan.data(), before);
+        GroupWatch.requireUnchanged(choice.lossOutside(plan.data(), outside).map(Loss::text));
         Observation seen = group.requireMayBegin();
-        GroupWatch.requireUnchanged(plan.choice()
-                .overtaking(plan.data(), () -> DataInventory.running(ports, seen))
+        GroupWatch.requireUnchanged(choice.overtaking(plan.data(), () -> NodeData.running(ports, seen))
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
         // The data and its notes stay if the tag fails, because AWS may have applied it.
@@ -389,7 +334,7 @@ public final class Restore implements Closeable {
     private void takeLock() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
-            group.pause(waited.get(), Describe.LOCKED_OUT);
+            group.pause(waited.get(), Problem.of(Describe.LOCKED_OUT));
         }
     }
 
@@ -400,13 +345,20 @@ public final class Restore implements Closeable {
         while (!Restoring.servesHere(restored, seen)) {
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
-                ports.operator().say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
+                ports.operator()
+                        .say(Fix.of(
+                                        "etcd does not serve yet. If its unit does not run, start it",
+                                        ToolCommand.START_ETCD)
+                                .toString());
                 reminded = true;
             }
             group.pause(
                     waited.get(),
-                    "etcd does not serve the restored data. If its unit does not run: systemctl start etcd. Otherwise see its log:"
-                            + " journalctl -u etcd. Then run this command again");
+                    new Problem(
+                            "etcd does not serve the restored data",
+                            Fix.of("if its unit does not run, start it", ToolCommand.START_ETCD)
+                                    .then("otherwise see its log", ToolCommand.LOG_OF_ETCD)
+                                    .then("then run this command again")));
             seen = group.observe();
         }
         endOldAlarms(restored, seen);

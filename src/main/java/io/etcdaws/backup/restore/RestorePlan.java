@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.ClusterId;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ public sealed interface RestorePlan {
      * @param directory the data directory that was made from it, and tried
      * @param choice what the data was chosen from
      */
-    record Begin(Candidate data, Path directory, DataChoice choice, List<String> lines) implements RestorePlan {}
+    record Begin(Candidate data, Path directory, Choice choice, List<String> lines) implements RestorePlan {}
 
     /**
      * Finishes a restore that was interrupted.

@@ -2,7 +2,8 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -95,18 +96,19 @@ final class RestoredData {
      * @return the new cluster's id
      */
     ClusterId begin(RestorePlan.Begin plan, Restore.Request request) throws IOException {
-        DataChoice choice = plan.choice();
-        boolean goesBack = choice.criteria().goesBack();
+        Choice choice = plan.choice();
+        RestoreCall call = request.call();
+        boolean goesBack = choice.intent().terms().goesBack();
         Path target = workFile("data");
         ScratchDirectory.deleteTree(target);
         Files.move(plan.directory(), target, StandardCopyOption.ATOMIC_MOVE);
-        Files.writeString(workFile(REQUEST), request.data());
+        Files.writeString(workFile(REQUEST), call.data());
         Files.writeString(workFile(TYPED), request.typed());
         Files.deleteIfExists(workFile(KEPT));
         Files.writeString(
                 workFile(LOST_AT),
-                choice.limitWhileLost(plan.data()).map(RevisionLimit::toString).orElse(""));
-        Files.writeString(workFile(GOES_BACK), goesBack || !request.until().isLatest() ? request.data() : "");
+                choice.ownLimit(plan.data()).map(RevisionLimit::toString).orElse(""));
+        Files.writeString(workFile(GOES_BACK), goesBack || !call.until().isLatest() ? call.data() : "");
         return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
     }
 
@@ -120,8 +122,8 @@ final class RestoredData {
         return note(GOES_BACK).filter(it -> !it.isEmpty()).isPresent();
     }
 
-    /** See {@link DataChoice#limitWhileLost}. It applies only to this node, so the tag does not have it. */
-    Optional<RevisionLimit> limitWhileLost() throws IOException {
+    /** See {@link Choice#ownLimit}. It applies only to this node, so the tag does not have it. */
+    Optional<RevisionLimit> ownLimit() throws IOException {
         return note(LOST_AT).flatMap(RevisionLimit::parse);
     }
 

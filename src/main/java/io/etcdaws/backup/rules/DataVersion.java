@@ -62,6 +62,11 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
         return successors(cluster, tag) < Integer.MAX_VALUE;
     }
 
+    /** How many clusters came after its own, as far as the tag knows; the largest number if it does not know it. */
+    public int successorsIn(Optional<ClusterTag> tag) {
+        return successors(cluster, tag);
+    }
+
     private static int successors(Optional<ClusterId> cluster, Optional<ClusterTag> tag) {
         return tag.flatMap(it -> cluster.map(it::successorsOf)).orElse(Integer.MAX_VALUE);
     }

@@ -2,13 +2,11 @@ package io.etcdaws.backup.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.etcdaws.backup.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.Retention;
 import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -328,14 +326,6 @@ public final class Snapshots {
                 throw new FileAlreadyExistsException(file + " exists; name a new file");
             }
         }
-    }
-
-    /** The snapshots that an earlier group of this name has left, if the cluster that serves or forms now began without their data. */
-    public Optional<OrphanedSnapshots> orphaned(Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now)
-            throws IOException {
-        return OrphanedSnapshots.mayExist(list(), serving, tag, now)
-                ? OrphanedSnapshots.among(catalog().revisions(), serving)
-                : Optional.empty();
     }
 
     /** The snapshots that are no longer needed, unless recorded changes build on them: see {@link Pruning}. */

@@ -3,8 +3,12 @@ package io.etcdaws.backup.undo;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Evidence;
 import io.etcdaws.platform.CommandFailed;
@@ -35,7 +39,8 @@ public record ClusterBackup(Backup all, ClusterId cluster) {
                     ExitCode.REFUSED,
                     "etcd is only at revision " + present + ", but the backup has revision "
                             + lost.get().last() + " of " + lost.get().at()
-                            + ". So a clock is wrong, or the cluster has lost writes, and its revisions are not those of the backup. To take the whole cluster back, give the same --at to: etcd-aws snapshot restore latest --replace");
+                            + ". So a clock is wrong, or the cluster has lost writes, and its revisions are not those of the backup",
+                    toGoBack(Moment.at(time)));
         }
         try {
             return all.finder(cluster, now, Optional.of(present))
@@ -45,29 +50,33 @@ public record ClusterBackup(Backup all, ClusterId cluster) {
         } catch (RevisionFinder.Unproven e) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    e.getMessage()
-                            + (e.before() == 0
-                                    ? ". Note that " + whyNothingEarlier()
-                                    : ". To choose another revision, see etcd-aws history KEY"));
+                    e.before() == 0
+                            ? whyNothingEarlier(Moment.at(time)).after(e.getMessage() + ". Note that ")
+                            : Problem.of(e.getMessage() + ". The command history shows the revisions of a key"));
         }
     }
 
     /** Explains that a moment is before all that the backup has. */
-    String whyNothingEarlier() throws IOException {
+    Problem whyNothingEarlier(Moment moment) throws IOException {
         List<Snapshot> own = all.trusted(cluster);
         String begins = own.isEmpty()
                 ? all + " has no snapshot of cluster " + cluster
                 : "the oldest snapshot of cluster " + cluster + " has revision "
                         + own.get(own.size() - 1).revision() + ", of "
                         + own.get(own.size() - 1).takenAt();
-        return begins
-                + all.files().list().stream()
-                        .filter(id -> !id.cluster().equals(cluster))
-                        .findFirst()
-                        .map(
-                                id -> ". Before it, the group had cluster " + id.cluster()
-                                        + ", and undo cannot go back behind a restore. To take the whole"
-                                        + " cluster back, give the same --at or --revision to: etcd-aws snapshot restore latest --replace")
-                        .orElse("");
+        return all.files().list().stream()
+                .filter(id -> !id.cluster().equals(cluster))
+                .findFirst()
+                .map(id -> new Problem(
+                        begins + ". Before it, the group had cluster " + id.cluster()
+                                + ", and undo cannot go back behind a restore",
+                        toGoBack(moment)))
+                .orElse(Problem.of(begins));
+    }
+
+    private static Fix toGoBack(Moment moment) {
+        return Fix.of(
+                "to take the whole cluster back, run",
+                RestoreCall.of(RestoreCall.LATEST).at(moment).replacing(true));
     }
 }

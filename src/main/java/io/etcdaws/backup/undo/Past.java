@@ -1,12 +1,16 @@
 package io.etcdaws.backup.undo;
 
+import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.DataRanking;
+import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Selection;
-import io.etcdaws.backup.rules.undo.SnapshotChoice;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
@@ -54,10 +58,11 @@ public record Past(PastKeys keys, String source) {
         }
 
         private Past readBackup(ClusterBackup from, long revision) throws IOException, CommandFailed {
-            List<Snapshot> choice =
-                    SnapshotChoice.forRevision(revision, from.all().trusted(from.cluster()), Snapshot::revision);
+            BackupInventory stored = new BackupInventory(from.all());
+            DataRanking ranking = stored.rankingAt(revision, from.cluster());
             Set<String> obstacles = new LinkedHashSet<>();
-            for (Snapshot snapshot : choice) {
+            for (Candidate candidate : ranking.toReadKeysFrom()) {
+                Snapshot snapshot = stored.snapshotOf(candidate);
                 progress.accept("etcd has compacted revision " + revision + "; reading snapshot " + snapshot.point());
                 try {
                     return readSnapshot(from, snapshot, revision);
@@ -67,12 +72,12 @@ public record Past(PastKeys keys, String source) {
                     scratch.clear();
                 }
             }
-            String why = choice.stream().anyMatch(it -> it.revision() <= revision)
-                    ? String.join("; ", obstacles)
-                    : from.whyNothingEarlier();
+            Problem why = ranking.firstSnapshot().isEmpty()
+                    ? from.whyNothingEarlier(Moment.atRevision(revision))
+                    : Problem.of(String.join("; ", obstacles));
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    "etcd has compacted revision " + revision + ", and the backup does not have it: " + why);
+                    why.after("etcd has compacted revision " + revision + ", and the backup does not have it: "));
         }
 
         private Past readSnapshot(ClusterBackup from, Snapshot snapshot, long revision) throws IOException {

@@ -36,7 +36,11 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             reportNoSnapshot();
         }
-        stored.orphaned().ifPresent(earlier -> list.fail(CheckName.SNAPSHOTS, earlier.finding(), earlier.fix()));
+        stored.orphaned()
+                .ifPresent(earlier -> list.fail(
+                        CheckName.SNAPSHOTS,
+                        earlier.problem().text(),
+                        earlier.problem().fix()));
         list.end(
                 CheckName.SNAPSHOTS,
                 backups.newest().map(id -> "the newest is " + id).orElse(""));

@@ -1,9 +1,9 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;

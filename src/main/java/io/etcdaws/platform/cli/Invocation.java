@@ -1,12 +1,11 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.config.Durations;
 import io.etcdaws.platform.config.TypedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,15 +55,16 @@ public record Invocation(Command command, List<Given> given, List<String> argume
                 .anyMatch(it -> it.name().equals(typed.name()) && it.parser().apply(typed.value()) instanceof Duration);
     }
 
-    /** A command line to suggest: this one with other arguments. Without --yes, so that the operator sees the new plan. */
-    public String repeatedWith(List<String> others) {
+    /** A command line to suggest: this one with other arguments, and more options. Without --yes, so that the operator sees the new plan. */
+    public ShellCommand repeatedWith(List<String> others, String... more) {
         Stream<String> options = given.stream()
                 .filter(it -> !it.name().equals("--yes"))
                 .flatMap(it -> it.value().isEmpty() ? Stream.of(it.name()) : Stream.of(it.name(), exactly(it)));
-        return command.usage().fullName()
-                + Stream.concat(others.stream(), options)
-                        .map(it -> " " + Shell.quote(it))
-                        .collect(Collectors.joining());
+        List<String> words = Stream.of(
+                        Stream.of(command.usage().fullName().split(" ")), others.stream(), options, Stream.of(more))
+                .flatMap(it -> it)
+                .toList();
+        return () -> words;
     }
 
     /** A relative time would mean a later one when the suggestion is run. */

@@ -6,6 +6,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Says what went wrong with a file. Java's message for the two most common failures is only the path. */
 public final class FileErrors {
@@ -16,7 +17,7 @@ public final class FileErrors {
         boolean bare = failure instanceof AccessDeniedException || failure instanceof NoSuchFileException;
         return bare && ((FileSystemException) failure).getReason() == null
                 ? failure.getMessage() + ": " + reason(failure)
-                : String.valueOf(failure.getMessage());
+                : messageOf(failure);
     }
 
     /** The file and the reason, and the fix if the failure knows it. */
@@ -34,7 +35,13 @@ public final class FileErrors {
         }
         return failure instanceof FileSystemException known && known.getReason() != null
                 ? known.getReason()
-                : String.valueOf(failure.getMessage());
+                : messageOf(failure);
+    }
+
+    /** A closed channel or an early end has none. */
+    private static String messageOf(IOException failure) {
+        return Objects.requireNonNullElse(
+                failure.getMessage(), failure.getClass().getSimpleName());
     }
 
     /** Adds the file to a failure that has only a reason, as for a full disk. */

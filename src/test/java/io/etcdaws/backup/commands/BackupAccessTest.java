@@ -66,15 +66,6 @@ class BackupAccessTest {
     }
 
     @Test
-    void anExportNeverAdvisesARestore() {
-        assertEquals(
-                "run: etcd-aws snapshot export 'a b' /x. Or: etcd-aws snapshot export a.gz /x. Or: etcd-aws snapshot export - /x <a",
-                ExportCommand.withoutRestores(
-                        "run: etcd-aws snapshot restore 'a b'. Or: etcd-aws snapshot restore a.gz. Or: etcd-aws snapshot restore --yes - <a",
-                        Path.of("/x")));
-    }
-
-    @Test
     void aDirectoryAndTheFutureHaveNoVersions() {
         assertEnds(
                 ExitCode.CONFIGURATION,

@@ -23,8 +23,9 @@ class SourceOptionsTest {
 
     @Test
     void aSuggestedCommandHasTheExactTimeThatARelativeOneMeant() {
-        String suggested =
-                CommandLines.parse("snapshot restore file --at '2 hours ago'").repeatedWith(List.of("latest"));
+        String suggested = CommandLines.parse("snapshot restore file --at '2 hours ago'")
+                .repeatedWith(List.of("latest"))
+                .line();
 
         assertTrue(suggested.matches("etcd-aws snapshot restore latest --at '?[0-9-]+T[0-9:.]+Z'?"), suggested);
     }

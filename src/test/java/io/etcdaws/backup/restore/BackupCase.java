@@ -46,6 +46,7 @@ enum BackupCase {
     NEWEST_IS_DAMAGED_AFTER_A_GAP,
     BOTH_ARE_DAMAGED,
     NEWEST_LACKS_ITS_DATA,
+    BOTH_LACK_THEIR_DATA,
     NEWEST_LACKS_ITS_DESCRIPTION,
     NEWEST_DESCRIPTION_IS_DAMAGED,
     NEWEST_IS_SUSPECT,
@@ -112,6 +113,10 @@ enum BackupCase {
                 Files.writeString(store.resolve("etcd/" + idOf(10) + ".db.gz"), "");
             }
             case NEWEST_LACKS_ITS_DATA -> Files.delete(data);
+            case BOTH_LACK_THEIR_DATA -> {
+                Files.delete(data);
+                Files.delete(store.resolve("etcd/" + idOf(10) + ".db.gz"));
+            }
             case NEWEST_LACKS_ITS_DESCRIPTION -> Files.delete(description);
             case NEWEST_DESCRIPTION_IS_DAMAGED -> Files.writeString(description, "damaged");
             case NEWEST_IS_SUSPECT -> Files.createFile(store.resolve("etcd/c1/suspect-2026-01-01T122000Z.txt"));

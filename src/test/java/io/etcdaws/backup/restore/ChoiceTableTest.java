@@ -1,10 +1,14 @@
 package io.etcdaws.backup.restore;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.ClusterId;
@@ -21,11 +25,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -78,6 +84,8 @@ class ChoiceTableTest {
     /** The short names of the table, by what they stand for. */
     private final Map<String, String> names = new LinkedHashMap<>();
 
+    private final Set<List<?>> followed = new HashSet<>();
+    private BackupCase backup = BackupCase.INTACT;
     private Optional<SnapshotStore> store = Optional.empty();
 
     @Test
@@ -87,8 +95,8 @@ class ChoiceTableTest {
             group.createData(directory.resolve(group.name()));
         }
         StringBuilder table = new StringBuilder(LEGEND);
-        for (BackupCase backup : BackupCase.values()) {
-            use(backup);
+        for (BackupCase next : BackupCase.values()) {
+            use(next);
             table.append("\n[").append(nameOf(backup)).append("]\n");
             COMMANDS.forEach(command -> table.append(rows(command, List.of(GroupCase.values()))));
             COMMANDS_WITH_URL.forEach(command -> table.append(rows(command, List.of(GroupCase.LOST))));
@@ -99,7 +107,9 @@ class ChoiceTableTest {
         assertIterableEquals(Files.readAllLines(TABLE), table.toString().lines().toList());
     }
 
-    private void use(BackupCase backup) throws IOException {
+    private void use(BackupCase next) throws IOException {
+        backup = next;
+        followed.clear();
         Path location = directory.resolve("stores").resolve(backup.name());
         store = Optional.of(backup.create(location)).filter(any -> backup != BackupCase.NO_LOCATION);
         names.clear();
@@ -116,7 +126,7 @@ class ChoiceTableTest {
     private String rows(String command, List<GroupCase> groups) {
         Map<String, List<String>> byResult = groups.stream()
                 .collect(Collectors.groupingBy(
-                        group -> shorten(run(command, group), group),
+                        group -> shorten(run(parse(command), command.endsWith("asks"), group), group),
                         LinkedHashMap::new,
                         Collectors.mapping(ChoiceTableTest::nameOf, Collectors.toList())));
         return byResult.entrySet().stream()
@@ -133,16 +143,34 @@ class ChoiceTableTest {
         return text;
     }
 
-    private String run(String command, GroupCase group) {
+    /** Only damage that nobody has seen yet can keep the advised command from giving its data. */
+    private void assertAdviceGives(Candidate offered, Advised advice, GroupCase group) {
+        if (advice.on().isEmpty() && followed.add(List.of(advice, group))) {
+            String result = run(advice.call(), false, group);
+            boolean hasMoreDamage = backup == BackupCase.BOTH_ARE_DAMAGED
+                    || backup == BackupCase.HASHES_DIFFER
+                    || backup == BackupCase.NEWEST_IS_DAMAGED
+                    || backup == BackupCase.NEWEST_IS_DAMAGED_AFTER_A_GAP;
+            long revision = offered.version().revision();
+            assertTrue(
+                    result.matches("(\\S+@|revision )" + (revision == 0 ? "7" : revision) + "(,.*)?")
+                            || (hasMoreDamage && result.matches("exit [28].*")),
+                    () -> backup + ", " + group + ": " + advice.call().line() + " gives " + result + " and not "
+                            + offered);
+        }
+    }
+
+    private String run(RestoreCall call, boolean asks, GroupCase group) {
         Path data = directory.resolve(group.name());
         RestorePorts ports = group.ports(data, store);
         Restore.Target target = new Restore.Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(Policy.Role.MEMBER, false));
-        Restore.Request request = parse(command.replace("export ", ""));
+        Restore.Request request =
+                new Restore.Request(call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
         try {
-            if (command.startsWith("export ")) {
+            if (call.exportTo().isPresent()) {
                 try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
                     return "revision "
                             + new Export(ports, TOOL, target, request, scratch.path())
@@ -159,35 +187,43 @@ class ChoiceTableTest {
                                 .orElse("");
             }
         } catch (CommandFailed e) {
-            return "exit " + e.exitCode().code() + adviceOf(e);
+            if (e instanceof RefusedChoice refused && refused.offered().isPresent()) {
+                assertAdviceGives(
+                        refused.offered().get(), Advised.lastIn(e.problem()).orElseThrow(), group);
+            }
+            return "exit " + e.exitCode().code() + adviceOf(e, request.call());
         } catch (IOException e) {
             return "exit " + ExitCode.of(e).code();
         }
     }
 
-    private static String adviceOf(CommandFailed refusal) {
-        return refusal instanceof AdvisedRefusal advised
-                ? advised.advice().on().map(it -> ", on " + it).orElse("")
-                        + advised.advice().toString().replace("etcd-aws snapshot restore", " ->")
-                : "";
+    private static String adviceOf(CommandFailed refusal, RestoreCall refused) {
+        List<Advised> advice = Advised.allIn(refusal.problem());
+        advice.forEach(
+                it -> assertEquals(refused.exportTo(), it.call().exportTo(), "an export never advises a restore"));
+        return advice.stream()
+                .map(it -> it.on().map(id -> ", on " + id).orElse("") + " -> "
+                        + it.call().words().stream()
+                                .skip(3)
+                                .filter(word -> !word.equals("NEW"))
+                                .collect(Collectors.joining(" ")))
+                .collect(Collectors.joining());
     }
 
-    private Restore.Request parse(String command) {
+    private RestoreCall parse(String command) {
+        if (command.startsWith("export ")) {
+            return parse(command.replace("export ", "")).exportingTo("NEW");
+        }
         List<String> words = List.of(command.split(" "));
         String source = names.entrySet().stream()
                 .filter(it -> it.getValue().equals(words.get(0)))
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(words.get(0));
-        return new Restore.Request(
-                source,
-                SnapshotLocations.parseArgument(source),
-                momentIn(words),
-                Optional.empty(),
-                words.contains("--replace"),
-                words.contains("--accept-data-loss"),
-                !words.contains("asks"),
-                Duration.ZERO);
+        return RestoreCall.of(source)
+                .at(momentIn(words))
+                .replacing(words.contains("--replace"))
+                .acceptingLoss(words.contains("--accept-data-loss"));
     }
 
     private static Moment momentIn(List<String> words) {

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.changes.ChangeListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.restore.Advice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -11,43 +11,30 @@ import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** What a restore from a directory's URL chooses with {@code --yes}. The keys are read without etcd, so a test can afford thousands of choices. */
 public record ChosenData(DataVersion version, Map<String, String> keys, List<String> warnings) {
-    public static ChosenData of(Advice command, Path scratch) throws CommandFailed, IOException {
-        URI url = URI.create(command.source());
-        Restore.Request request = new Restore.Request(
-                command.source(),
-                Optional.of(url),
-                command.until(),
-                Optional.empty(),
-                false,
-                command.acceptsLoss(),
-                true,
-                Duration.ZERO);
+    public static ChosenData of(RestoreCall command, Path scratch) throws CommandFailed, IOException {
         try (Workspace workspace = new Workspace(scratch)) {
-            FoundSource found = new OtherLocation(new FakePorts(scratch).ports(), workspace, url, request).find();
-            Source source = found.source();
-            List<String> warnings = new ArrayList<>(found.warnings());
-            if (source.changes().isPresent()) {
-                warnings.addAll(new ReplayPlan(request.criteria(request.until(), false), found.adviser())
-                        .check(source.changes().get()));
-            }
+            Chooser chooser = new Search(
+                            new FakePorts(scratch).ports(),
+                            workspace,
+                            Restore.Request.unattended(command, Duration.ZERO))
+                    .withoutGroup();
+            Source source = chooser.choose();
+            List<String> warnings = chooser.lines(source.candidate().version().revision());
             Map<String, String> keys;
             try (InputStream data = source.opener().open()) {
                 keys = keysIn(SnapshotFile.unpack("snapshot", data, workspace.file("database"), Long.MAX_VALUE)
                         .path());
             }
             if (source.changes().isPresent()) {
-                FetchedChanges changes = source.changes().get().fetched();
+                FetchedChanges changes = source.changes().get();
                 changes.read(changes.after(), new ChangeListener() {
                     @Override
                     public void changed(KeyChange change) {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.Advice;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -82,8 +82,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         Instant meant = interruptARestoreOfARelativeTime();
         fake.tag = "c1";
 
-        Advice advice = assertThrows(AdvisedRefusal.class, () -> restore("latest", false))
-                .advice();
+        RestoreCall advice = Advised.by(assertThrows(CommandFailed.class, () -> restore("latest", false)));
 
         assertEquals(Moment.at(meant), advice.until());
     }

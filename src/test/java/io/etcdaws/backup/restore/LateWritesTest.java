@@ -3,12 +3,14 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.backup.rules.restore.Advice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.WantedData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.util.List;
@@ -48,15 +50,33 @@ class LateWritesTest extends RestoreFixture {
         interruptAfterSettingAside();
         toolReportsRevision(8);
 
-        assertCancelledFor("i-0000000a");
+        assertCancelledFor("i-0000000a", "latest");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false"})
+    void writesOnAnotherNodeCancelAnyRestoreWithoutReplace(boolean ofFile, boolean accepted) throws IOException {
+        String source = ofFile ? snapshot.toString() : "latest";
+        acceptsLoss = accepted;
+        fake.killedAfterSettingAside = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(source, false));
+        assertEquals(
+                Optional.of(new RevisionLimit(ClusterId.parseHex(OLD), 7)),
+                ClusterTag.parse(fake.tag).limit());
+        otherNodeReportsNewerData();
+
+        assertCancelledFor("i-0000000b", source);
     }
 
     @Test
-    void writesOnAnotherNodeCancelTheRestore() throws IOException {
-        interruptAfterSettingAside();
-        otherNodeReportsNewerData();
+    void theTagNamesTheDataOfARestoreThatGoesBack() {
+        replace = true;
+        fake.killedAfterTagging = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(OLD + "/2026-01-01T000000Z", false));
 
-        assertCancelledFor("i-0000000b");
+        assertEquals(
+                Optional.of(WantedData.at(ClusterId.parseHex(OLD), 7)),
+                ClusterTag.parse(fake.tag).restore().orElseThrow().wanted());
     }
 
     @Test
@@ -69,7 +89,7 @@ class LateWritesTest extends RestoreFixture {
 
         assertEquals(
                 "etcd-aws snapshot restore latest --accept-data-loss",
-                refusalOf("latest").advice().toString());
+                Advised.by(refusalOf("latest")).line());
     }
 
     @ParameterizedTest
@@ -78,10 +98,10 @@ class LateWritesTest extends RestoreFixture {
         replace = true;
         fake.losesAnswerOfTag = true;
 
-        AdvisedRefusal refusal = refusalOf(source);
+        CommandFailed refusal = refusalOf(source);
 
         assertEquals(ExitCode.AWS, refusal.exitCode());
-        assertEquals(repeats, refusal.advice().replace());
+        assertEquals(repeats, Advised.by(refusal).replace());
     }
 
     private void interruptAfterSettingAside() {
@@ -95,13 +115,14 @@ class LateWritesTest extends RestoreFixture {
                 .toString();
     }
 
-    private AdvisedRefusal refusalOf(String source) {
-        return assertThrows(AdvisedRefusal.class, () -> restore(source, false));
+    private CommandFailed refusalOf(String source) {
+        return assertThrows(CommandFailed.class, () -> restore(source, false));
     }
 
-    private void assertCancelledFor(String instance) throws IOException {
+    private void assertCancelledFor(String instance, String source) throws IOException {
         assertEquals(
-                Advice.latestOn(new InstanceId(instance)), refusalOf("latest").advice());
+                List.of(new Advised(RestoreCall.of("latest"), Optional.of(new InstanceId(instance)))),
+                Advised.allIn(refusalOf(source).problem()));
         assertEquals("old", inPlace());
         assertEquals(OLD, fake.tag);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -25,21 +26,21 @@ class ReleasedRestoreTest {
     @Test
     void recognizesTheSameRequest() throws IOException {
         Moment until = Moment.at(Instant.parse("2026-12-31T10:07:29Z"));
-        Restore.Request request = new Restore.Request(
-                "latest", Optional.empty(), until, Optional.empty(), false, true, true, Duration.ZERO);
+        Restore.Request request =
+                Restore.Request.unattended(RestoreCall.of("latest").at(until).acceptingLoss(true), Duration.ZERO);
         RestoredData data = in(STORED.resolve("going-back"));
 
-        assertEquals(Optional.of(request.data()), data.begun());
+        assertEquals(Optional.of(request.call().data()), data.begun());
         assertTrue(data.wasTypedAs(request.typed()));
-        assertTrue(data.wentBack(request.data()));
+        assertTrue(data.wentBack(request.call().data()));
     }
 
     @Test
     void readsTheLimitOfALostClusterAndAnEmptyOne() throws IOException {
         assertEquals(
                 Optional.of(new RevisionLimit(ClusterId.parseHex("3f946c3d53ba7e99"), 1798711874939004L)),
-                in(STORED.resolve("going-back")).limitWhileLost());
-        assertEquals(Optional.empty(), in(STORED.resolve("replacing")).limitWhileLost());
+                in(STORED.resolve("going-back")).ownLimit());
+        assertEquals(Optional.empty(), in(STORED.resolve("replacing")).ownLimit());
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.OptionalLong;
@@ -46,16 +47,15 @@ class ReplayedRestoreTest extends RestoreFixture {
 
         assertEquals(
                 "etcd-aws snapshot restore latest --revision 390@c1 --accept-data-loss",
-                refusal().advice().toString());
+                Advised.by(refusal()).line());
     }
 
     @Test
     void theLastRevisionBeforeAnUnrecordedOneIsAdvisedWithItsCluster() {
         until = Moment.atRevision(400);
 
-        String why = String.valueOf(refusal().getMessage());
-
-        assertTrue(why.contains("For the last one before it, use --revision 390@c1"), why);
+        assertEquals(
+                Moment.atRevision(390, Samples.CLUSTER), Advised.by(refusal()).until());
     }
 
     @Test
@@ -64,16 +64,15 @@ class ReplayedRestoreTest extends RestoreFixture {
         acceptsLoss = false;
         until = Moment.atRevision(390);
 
-        String why = String.valueOf(refusal().getMessage());
-
-        assertTrue(why.contains("To end before them, use --revision 389@c1"), why);
+        assertEquals(
+                Moment.atRevision(389, Samples.CLUSTER), Advised.by(refusal()).until());
     }
 
     private ChangeFiles changes() {
         return fake.snapshots.orElseThrow().changesOf(Samples.CLUSTER);
     }
 
-    private AdvisedRefusal refusal() {
-        return assertThrows(AdvisedRefusal.class, () -> restore("latest", true));
+    private CommandFailed refusal() {
+        return assertThrows(CommandFailed.class, () -> restore("latest", true));
     }
 }

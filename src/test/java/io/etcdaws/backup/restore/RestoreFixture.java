@@ -6,6 +6,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.Restore.Request;
 import io.etcdaws.backup.restore.Restore.Target;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -105,12 +106,8 @@ abstract class RestoreFixture {
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(Role.MEMBER, false));
         Request request = new Request(
-                source,
+                RestoreCall.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
                 SnapshotLocations.parseArgument(source),
-                until,
-                Optional.empty(),
-                replace,
-                acceptsLoss,
                 true,
                 TIMEOUT,
                 typedTimes);

@@ -4,17 +4,19 @@ import static io.etcdaws.ScriptedServer.xml;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.Samples;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.changes.ChangeWriter;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -157,12 +159,11 @@ class RestoreRequestsTest {
                 });
     }
 
-    private RestorePlanner.Chosen choose(Moment until) throws Exception {
+    private Choice choose(Moment until) throws Exception {
         FakePorts fake = new FakePorts(directory);
         RestoredData data =
                 new RestoredData(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
-        Restore.Request request = new Restore.Request(
-                "latest", Optional.empty(), until, Optional.empty(), false, true, true, Duration.ZERO);
+        RestoreCall call = RestoreCall.of("latest").at(until).acceptingLoss(true);
         try (Workspace workspace = data.workspace();
                 SnapshotStore s3 = new S3Store(
                         KIT.system(),
@@ -171,29 +172,29 @@ class RestoreRequestsTest {
                         "us-east-1",
                         Optional.of(server.url()))) {
             fake.snapshots = Optional.of(Snapshots.of(withFiles(s3), "etcd"));
-            RestorePlanner.Chosen chosen = new RestorePlanner(
-                            fake.ports(),
-                            new EtcdTool(Path.of("unused")),
-                            data,
-                            workspace,
-                            Samples.policy(Policy.Role.MEMBER, false),
-                            request)
-                    .choose(fake.observe());
+            NodeData nodes =
+                    new NodeData(fake.ports(), new EtcdTool(Path.of("unused")), data, workspace, fake.observe());
+            Chooser chooser = new Search(fake.ports(), workspace, Restore.Request.unattended(call, Duration.ZERO))
+                    .inGroup(nodes, Terms.unattended(call));
+            DataVersion chosen = chooser.choose().candidate().version();
             assertEquals(
                     until.isLatest(),
-                    chosen.inventory()
-                            .lastChangesAfter(chosen.source().candidate())
+                    chooser.backup()
+                            .orElseThrow()
+                            .backup()
+                            .lastChangesAfter(chosen)
                             .isEmpty());
-            return chosen;
+            return chooser.choice();
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {FILES, BETWEEN_SNAPSHOTS})
     void readsOnlyTheChangesAfterItsSnapshotAndListsAFewPages(long snapshot) throws Exception {
-        RestorePlanner.Chosen chosen = choose(snapshot == FILES ? Moment.LATEST : Moment.atRevision(snapshot + 5));
+        Choice chosen = choose(snapshot == FILES ? Moment.LATEST : Moment.atRevision(snapshot + 5));
 
-        assertEquals(snapshot + 5, chosen.source().candidate().version().revision());
+        assertEquals(
+                snapshot + 5, chosen.chosen().orElseThrow().data().version().revision());
         assertEquals(
                 LongStream.rangeClosed(snapshot + 1, snapshot + 5).boxed().toList(),
                 read.stream().sorted().toList());
@@ -203,10 +204,9 @@ class RestoreRequestsTest {
     @Test
     void provesATimeWithTheFilesNearIt() throws Exception {
         long revision = 5 * BETWEEN_SNAPSHOTS + 5;
-        RestorePlanner.Chosen chosen =
-                choose(Moment.at(START.plusSeconds(revision).plusMillis(500)));
+        Choice chosen = choose(Moment.at(START.plusSeconds(revision).plusMillis(500)));
 
-        assertEquals(revision, chosen.source().candidate().version().revision());
+        assertEquals(revision, chosen.chosen().orElseThrow().data().version().revision());
         assertTrue(read.size() <= 5 + 4, read::toString);
         assertTrue(listings.get() <= 12, () -> listings + " listings: " + server.requests());
     }
@@ -218,8 +218,10 @@ class RestoreRequestsTest {
         try {
             assertEquals(
                     List.of(9L),
-                    choose(Moment.LATEST).choice().known().firstChanges().stream()
-                            .map(DataVersion::revision)
+                    choose(Moment.LATEST)
+                            .inventory()
+                            .all(Finding.Recorded.class)
+                            .map(it -> it.version().revision())
                             .toList());
         } finally {
             BUCKET.files.remove("@changes/etcd/c2/" + later);
@@ -229,7 +231,12 @@ class RestoreRequestsTest {
     @Test
     void aSearchForLaterClustersThatFailsIsReported() throws Exception {
         deniedPrefix = "@changes/etcd/";
-        String why = choose(Moment.LATEST).choice().known().whyIncomplete().orElseThrow();
+        String why = choose(Moment.LATEST)
+                .inventory()
+                .all(Finding.Unexamined.class)
+                .findFirst()
+                .orElseThrow()
+                .why();
         assertTrue(why.startsWith("cannot tell whether a later cluster has recorded changes"), why);
     }
 }

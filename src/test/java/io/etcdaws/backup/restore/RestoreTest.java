@@ -9,12 +9,15 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -76,7 +79,7 @@ class RestoreTest extends RestoreFixture {
         Files.writeString(files.resolve("2026-01-03T000000Z.json"), "{\"format\": 2}");
         acceptsLoss = false;
         assertRefused("it has format 2", "latest");
-        assertRefused("run: etcd-aws snapshot restore " + id, "latest");
+        assertRefused("\n  etcd-aws snapshot restore " + id, "latest");
 
         fake.said = "";
         restore(id.toString(), true);
@@ -259,7 +262,7 @@ class RestoreTest extends RestoreFixture {
         String why = failure(ExitCode.PEERS_FILE, "latest", false);
 
         assertTrue(why.contains("is damaged: it is empty or cut off"), why);
-        assertTrue(why.endsWith("run: etcd-aws snapshot restore " + before), why);
+        assertTrue(why.endsWith("\n  etcd-aws snapshot restore " + before), why);
         restore(before.toString(), false);
         assertEquals("restored", inPlace());
     }
@@ -282,7 +285,7 @@ class RestoreTest extends RestoreFixture {
         String why = refusalOf(source);
 
         assertTrue(why.contains(before + " and the changes after it (revision 12"), why);
-        assertTrue(why.contains("run: etcd-aws snapshot restore latest --revision 12@c1"), why);
+        assertTrue(why.contains("\n  etcd-aws snapshot restore latest --revision 12@c1"), why);
     }
 
     /** The tag decides which cluster is newer, not the time. A restore raises the revision, so that the two seldom overlap. */
@@ -296,9 +299,9 @@ class RestoreTest extends RestoreFixture {
 
         until = advisedIn(refusalOf("latest"));
 
-        // A revision needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
+        // The file has more revisions than its description says, so the restore ends after its choice.
         String next = refusalOf("latest");
-        assertTrue(next.endsWith("etcd-aws snapshot restore " + wanted), next);
+        assertTrue(next.startsWith(wanted + " has the changes up to revision 387 already"), next);
     }
 
     private static Moment advisedIn(String refusal) {
@@ -315,7 +318,7 @@ class RestoreTest extends RestoreFixture {
 
         String why = refusalOf(sourceOf(byUrl));
 
-        assertTrue(why.contains("snapshot c2/") && !why.contains("c1/"), why);
+        assertTrue(why.startsWith("more than one cluster may have had revision 10: c2, c1"), why);
     }
 
     @ParameterizedTest
@@ -331,7 +334,7 @@ class RestoreTest extends RestoreFixture {
 
         // A replay needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
         String next = refusalOf(sourceOf(byUrl));
-        assertTrue(next.contains("To restore c1/") && !next.contains("c2/"), next);
+        assertTrue(next.contains("To fix: restore c1/") && !next.contains("c2/"), next);
     }
 
     @Test
@@ -341,19 +344,17 @@ class RestoreTest extends RestoreFixture {
 
         String why = refusalOf("latest");
 
-        assertTrue(why.matches(".*To restore c1/.* --revision 12@c1.*"), why);
+        assertTrue(why.matches("(?s).*estore c1/.* --revision 12@c1.*"), why);
     }
 
     @Test
-    void acceptingALossIsOnlyAdvisedWithTheClusterOfARevision() throws Exception {
+    void aClusterWhoseSnapshotHasLostItsDescriptionAlsoFitsARevision() throws Exception {
         storeLaterClusterWithout(".json");
-        acceptsLoss = false;
         until = Moment.atRevision(12);
 
         String why = refusalOf("latest");
 
-        assertTrue(why.matches(".*To restore c1/.* --revision 12@c1 --accept-data-loss"), why);
-        assertFalse(why.contains("add --accept-data-loss"), why);
+        assertTrue(why.matches("(?s)more than one cluster.* --revision 12@c1"), why);
     }
 
     @ParameterizedTest
@@ -367,7 +368,7 @@ class RestoreTest extends RestoreFixture {
 
         String why = refusalOf(sourceOf(byUrl));
 
-        assertTrue(why.contains("the store has changes of the later cluster c2"), why);
+        assertTrue(why.startsWith("more than one cluster may have had revision 12: c2, c1"), why);
     }
 
     @ParameterizedTest
@@ -378,7 +379,7 @@ class RestoreTest extends RestoreFixture {
 
         String why = failure(ExitCode.CONFIGURATION, sourceOf(byUrl), true);
 
-        assertTrue(why.matches(".*(no snapshot of cluster c2|cluster c2 has no snapshot).*"), why);
+        assertTrue(why.startsWith("cluster c2 has no snapshot"), why);
     }
 
     private void storeLaterClusterWithout(String file) throws IOException {
@@ -415,7 +416,7 @@ class RestoreTest extends RestoreFixture {
         store("etcd", "c1/2026-01-02T000000Z", 9);
         until = Moment.at(Instant.parse("2126-01-01T00:00:00Z"));
         String future = failure(ExitCode.REFUSED, "latest", true);
-        assertTrue(future.matches(".*is in the future.*--revision 9@c1 .snapshot c1/2026-01-02T000000Z.*"), future);
+        assertTrue(future.matches("(?s).*is in the future.*--revision 9@c1 .snapshot c1/2026-01-02T000000Z.*"), future);
 
         until = Moment.at(Instant.parse("2026-01-01T00:00:00Z"));
         assertTrue(failure(ExitCode.CONFIGURATION, "latest", true).contains("is known to be that old"));
@@ -481,8 +482,12 @@ class RestoreTest extends RestoreFixture {
         String why = failure(
                 ExitCode.REFUSED, group.equals("etcd") ? "latest" : "file://" + directory + "/store/prod", false);
 
-        assertTrue(why.contains("To try its data, run: etcd-aws snapshot restore file://" + newest + ".db.gz"), why);
-        restore("file://" + newest + ".db.gz", false);
+        assertTrue(why.endsWith(" --revision 387@c1 --accept-data-loss"), why);
+        until = advisedIn(why);
+        acceptsLoss = true;
+        toolReportsRevision(387);
+        restore(group.equals("etcd") ? "latest" : "file://" + directory + "/store/prod", false);
+        assertTrue(fake.said.contains("Data to restore: c1/2026-01-02T000000Z"), fake.said);
         assertEquals("restored", inPlace());
     }
 
@@ -559,13 +564,17 @@ class RestoreTest extends RestoreFixture {
     @Test
     void aFileThatCannotBeReadIsNamedWithTheReason() throws IOException {
         SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
-        Path file = directory.resolve("store/etcd/" + id + ".db.gz");
-        Files.delete(file);
-        Files.createDirectory(file);
+        FaultyStore store = new FaultyStore(directory.resolve("store"));
+        store.open = name -> {
+            if (name.endsWith(".db.gz")) {
+                throw new ClosedChannelException();
+            }
+        };
+        fake.snapshots = Optional.of(Snapshots.of(store, "etcd"));
 
         String why = failure(ExitCode.PEERS_FILE, id.toString(), true);
 
-        assertTrue(why.startsWith("cannot fetch " + id + ": "), why);
+        assertTrue(why.startsWith("cannot fetch " + id + ": ") && !why.contains("null"), why);
     }
 
     @Test
@@ -607,7 +616,7 @@ class RestoreTest extends RestoreFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "i-0000000b, no etcd with data answers on i-0000000b. Start it there",
+        "i-0000000b, no etcd with data answers on i-0000000b. To fix: start it there",
         "i-0000000f, i-0000000f is not an instance of group etcd"
     })
     void onlyAnInstanceOfTheGroupIsToBeStarted(String instance, String said) throws IOException {

@@ -19,6 +19,7 @@ public final class FaultyStore implements SnapshotStore {
 
     public Supplier<Instant> clock = Instant::now;
     public Step create = name -> {};
+    public Step open = name -> {};
     public int listings;
     public Step delete = name -> {};
     private final SnapshotStore files;
@@ -55,6 +56,7 @@ public final class FaultyStore implements SnapshotStore {
 
     @Override
     public InputStream open(String name) throws IOException {
+        open.before(name);
         return files.open(name);
     }
 

@@ -6,16 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.OrphanedSnapshots;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -275,8 +279,10 @@ class CheckupTest {
 
     @Test
     void namesTheSnapshotsOfAnEarlierGroup() {
-        orphaned = SnapshotId.parse("a1/2025-12-01T113000Z").map(id -> new OrphanedSnapshots(id, 500));
-        assertFails(scene(), "snapshots: etcd-aws snapshot restore a1/2025-12-01T113000Z");
+        DataVersion version = new DataVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
+        orphaned = Optional.of(new OrphanedSnapshots(
+                new Candidate("s500", "s500", Candidate.Kind.SNAPSHOT, version, List.of()), RestoreCall.of("s500")));
+        assertFails(scene(), "snapshots: restore s500 (revision 500,");
     }
 
     @Test

@@ -238,8 +238,8 @@ class BackupAnywhereIT extends WholeProgramTest {
         group.cloud().setDesired(1);
         LabNode next = backedUp(group.launch());
         Processes.Result refused = next.run("snapshot", "restore", "latest", "--yes");
-        assertEnds(2, "run: etcd-aws snapshot restore latest --as-of ", refused);
-        String asOf = refused.stderr().replaceFirst("(?s).*( --as-of \\S+).*", "$1");
+        assertEnds(2, "  etcd-aws snapshot restore latest --as-of ", refused);
+        String asOf = refused.stderr().replaceFirst("(?s).*( --as-of \\S+Z).*", "$1");
         LabNode laptop = laptop();
         assertEnds(2, asOf, laptop.run("snapshot", "list", "--from", S3Server.location(part)));
 

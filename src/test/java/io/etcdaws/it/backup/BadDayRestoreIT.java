@@ -265,8 +265,7 @@ class BadDayRestoreIT extends RestoringTest {
         live.retire(survivor);
         LabNode fresh = live.join();
         Awaitility.await("the advice")
-                .until(() ->
-                        restore(fresh, "latest --dry-run").stderr().contains("run the command on " + survivor.id()));
+                .until(() -> restore(fresh, "latest --dry-run").stderr().contains("Run on " + survivor.id()));
 
         restore(survivor, "latest").succeeded();
 

@@ -248,12 +248,13 @@ class ContinuousBackupIT extends RecordingTest {
         LabNode next = backedUp(loseAll(cluster.group()));
 
         String suspect = "the recorded revisions 3 to 3 are suspect, because the data of the member";
-        assertEnds(7, suspect, next.run("snapshot", "restore", "latest", "--yes"));
+        Processes.Result refused = next.run("snapshot", "restore", "latest", "--yes");
+        assertEnds(7, suspect, refused);
+        assertEnds(7, "latest --revision 2@", refused);
         assertSays(
                 next.run("snapshot", "restore", "latest", "--dry-run", "--yes", "--accept-data-loss")
                         .succeeded(),
-                suspect,
-                "use --revision 2");
+                "The recorded revisions 3 to 3 are suspect");
         String before = next.run("snapshot", "restore", "latest", "--dry-run", "--yes", "--revision", "2")
                 .succeeded();
         assertFalse(before.contains("suspect"), before);
@@ -292,7 +293,7 @@ class ContinuousBackupIT extends RecordingTest {
         assertSays(
                 restore(next, "latest --revision " + middle.last()).succeeded(),
                 "Replayed 2 recorded revisions, up to revision " + middle.last());
-        assertEnds(7, "use --revision " + last, restore(next, "latest --revision " + (last + 1)));
+        assertEnds(7, "latest --revision " + last + "@", restore(next, "latest --revision " + (last + 1)));
 
         Files.writeString(directory.resolve("store/" + group.name() + "/" + second + ".db.gz"), "damaged");
         assertSays(

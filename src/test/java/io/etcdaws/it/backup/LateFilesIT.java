@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.restore.AdvisedRefusal;
+import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.ChosenData;
-import io.etcdaws.backup.rules.restore.Advice;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.restore.RefusedChoice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -143,36 +143,36 @@ class LateFilesIT extends RecordingTest {
     }
 
     private void assertChoices(Replication replication, Set<String> files) throws CommandFailed, IOException {
-        Advice plain = Advice.of(copyOf(files).toUri().toString(), Moment.LATEST, false);
+        RestoreCall plain = RestoreCall.of(copyOf(files).toUri().toString());
         long newest = replication.newestWhole(files);
         if (newest == 0) {
             assertSays(
-                    String.valueOf(assertThrows(CommandFailed.class, () -> choose(plain.acceptingLoss()))
+                    String.valueOf(assertThrows(CommandFailed.class, () -> choose(plain.acceptingLoss(true)))
                             .getMessage()),
                     "no snapshot");
             return;
         }
-        ChosenData accepted = assertGives(newest, plain.acceptingLoss());
+        ChosenData accepted = assertGives(newest, plain.acceptingLoss(true));
         try {
             assertGives(newest, plain);
             assertEquals(replication.newestShown(files), newest, "later data is lost without consent");
-        } catch (AdvisedRefusal refusal) {
+        } catch (RefusedChoice refusal) {
             assertFalse(replication.isBeyondDoubt(files), refusal::getMessage);
             assertFalse(accepted.warnings().isEmpty(), "the plan names the loss");
             assertSays(String.valueOf(refusal.getMessage()), "(revision " + newest + ", ");
-            ChosenData advised = choose(refusal.advice());
+            ChosenData advised = choose(Advised.by(refusal));
             assertEquals(writtenAt(newest), advised.keys(), refusal::getMessage);
         }
     }
 
-    private ChosenData assertGives(long revision, Advice command) throws CommandFailed, IOException {
+    private ChosenData assertGives(long revision, RestoreCall command) throws CommandFailed, IOException {
         ChosenData chosen = choose(command);
         assertEquals(revision, chosen.version().revision(), command::toString);
         assertEquals(writtenAt(revision), chosen.keys(), command::toString);
         return chosen;
     }
 
-    private ChosenData choose(Advice command) throws CommandFailed, IOException {
+    private ChosenData choose(RestoreCall command) throws CommandFailed, IOException {
         return ChosenData.of(command, directory.resolve("scratch"));
     }
 

@@ -67,7 +67,7 @@ class RestoreAdviceIT extends RestoringTest {
         other.machine().periodic().disable();
         other.machine().periodic().kill();
         Awaitility.await("the advice")
-                .untilAsserted(() -> assertEnds(7, "add --accept-data-loss", restore(lost, "latest --dry-run")));
+                .untilAsserted(() -> assertEnds(7, "which may have later changes", restore(lost, "latest --dry-run")));
         assertEnds(6, "can still start the old cluster", restore(lost, "latest --accept-data-loss --timeout 20s"));
         lost.machine().powerOff();
 

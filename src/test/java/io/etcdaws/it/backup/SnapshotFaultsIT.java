@@ -156,6 +156,7 @@ class SnapshotFaultsIT extends WholeProgramTest {
         Path description = location.resolve(group.name() + "/" + id + ".json");
         Files.createDirectories(description.getParent());
         Files.writeString(description, new Snapshot(id, id.at(), 500, 0, "", "3.5.16", List.of()).toJson());
+        Files.createFile(location.resolve(group.name() + "/" + id + ".db.gz"));
         String advice = "etcd-aws snapshot restore " + id + " --replace";
 
         String log = node.run("--once").stderr();

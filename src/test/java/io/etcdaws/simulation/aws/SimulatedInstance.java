@@ -16,9 +16,9 @@ import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
-import io.etcdaws.simulation.program.Intent;
 import io.etcdaws.simulation.program.Launcher;
 import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.program.Purpose;
 import io.etcdaws.simulation.program.RestoreRun;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ public final class SimulatedInstance {
     public final List<DataDisk> setAside = new ArrayList<>();
 
     /** The restore that an operator has begun here, until it is done. */
-    public Optional<Intent> unfinished = Optional.empty();
+    public Optional<Purpose> unfinished = Optional.empty();
 
     /** When etcd was last allowed to start, in milliseconds. */
     public long allowedAt = VirtualTime.NEVER;

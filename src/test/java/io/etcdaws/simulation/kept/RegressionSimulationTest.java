@@ -328,8 +328,8 @@ final class RegressionSimulationTest {
                 .at(22_351, Kind.TAG_REFUSED, 0, 6)
                 .assertReaches(
                         "restores a snapshot on .*: latest --replace",
-                        "To finish it, run: etcd-aws snapshot restore latest$",
-                        "serves with quorum; nothing needs to be restored");
+                        "finish the restore: etcd-aws snapshot restore latest$",
+                        "serves with quorum.* nothing needs to be restored");
     }
 
     @Test
@@ -464,7 +464,8 @@ final class RegressionSimulationTest {
                 .at(99_000, Kind.LOSE_MAJORITY, 0, 2)
                 .at(125_000, Kind.RESTORE, 0, 2)
                 .assertReaches(
-                        "restores a snapshot on i-00000001", "is damaged: .* To restore \\S+ and the changes after it");
+                        "restores a snapshot on i-00000001",
+                        "(is damaged:|is missing).* restore \\S+ and the changes after it");
     }
 
     @Test
@@ -483,8 +484,7 @@ final class RegressionSimulationTest {
                 .at(41_659, Kind.SPOIL_DURING_REPLACEMENT, 2, 2)
                 .at(54_216, Kind.KILL_ETCD, 0, 18)
                 .at(74_759, Kind.LOSE_FILE, 0, 13)
-                .assertReaches(
-                        "restores a snapshot on .* --revision", "is damaged: .* To restore this node's own data");
+                .assertReaches("restores a snapshot on", "(is damaged:|is missing).* restore this node's own data");
     }
 
     @Test
@@ -519,9 +519,7 @@ final class RegressionSimulationTest {
                 .at(20_037, Kind.PAUSE, 1, 8)
                 .at(31_177, Kind.LOSE_ALL, 0, 33)
                 .assertReaches(
-                        "is suspect, .* To restore it nevertheless",
-                        "This snapshot is suspect",
-                        "serves the restored data");
+                        "is suspect, .* To fix: restore", "This snapshot is suspect", "serves the restored data");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.undo.Prefix;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -68,7 +69,7 @@ public final class DryRun extends SimulatedPorts {
         try (Restore restore = restore(
                 directory,
                 new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()),
-                request(Restore.Request.LATEST, moment, true, false))) {
+                request(RestoreCall.LATEST, moment, true, false))) {
             RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
 
             world.moments.check(

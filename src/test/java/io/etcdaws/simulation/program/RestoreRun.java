@@ -1,19 +1,22 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.restore.AdvisedRefusal;
+import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.FirstRestore;
+import io.etcdaws.backup.restore.RefusedChoice;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.Advice;
-import io.etcdaws.backup.rules.restore.DataChoice;
+import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Clients;
 import io.etcdaws.simulation.Simulation;
@@ -25,7 +28,6 @@ import io.etcdaws.simulation.etcd.Keys;
 import io.etcdaws.simulation.etcd.Question;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -37,8 +39,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +50,9 @@ public final class RestoreRun extends SimulatedPorts {
     private static final int MOST_STEPS = 70;
     private static final int MOST_ADVICE = 4;
     private static final long LONGEST_THOUGHT = 30_000;
-    private static final Pattern TO_RESTORE_SUSPECT =
-            Pattern.compile("is suspect, .* run: etcd-aws snapshot restore (\\S+)( --replace)?\\. Nothing was changed");
 
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
-    private final Intent intent;
+    private final Purpose purpose;
     private final Set<Clients.Write> outOfReach = new HashSet<>();
     private boolean hasOldFile;
     private boolean planned;
@@ -64,16 +62,16 @@ public final class RestoreRun extends SimulatedPorts {
     private @Nullable RestoreDisk disk;
     private @Nullable Program observer;
 
-    private RestoreRun(Simulation world, SimulatedInstance machine, Intent intent) {
+    private RestoreRun(Simulation world, SimulatedInstance machine, Purpose purpose) {
         super(world, machine);
-        this.intent = intent;
+        this.purpose = purpose;
     }
 
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         Moment until = amount % 4 == 3 ? world.moments.draw(world.random) : Moment.LATEST;
-        RestoreRun run = new RestoreRun(
-                world, machine, new Intent(request(Restore.Request.LATEST, until, amount % 2 == 1, false)));
+        RestoreRun run =
+                new RestoreRun(world, machine, new Purpose(request(RestoreCall.LATEST, until, amount % 2 == 1, false)));
         run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
@@ -85,16 +83,15 @@ public final class RestoreRun extends SimulatedPorts {
                         world,
                         machine,
                         machine.unfinished.orElseGet(
-                                () -> new Intent(request(Restore.Request.LATEST, Moment.LATEST, false, false))))
+                                () -> new Purpose(request(RestoreCall.LATEST, Moment.LATEST, false, false))))
                 .start();
     }
 
     /** Runs {@code snapshot bootstrap}, as setup does. One run in four is killed at a random step. */
     public static void first(Simulation world, SimulatedInstance machine) {
-        Intent intent = new Intent(
-                Restore.Request.unattended(URI.create(OldBackup.URL), Optional.empty(), false, Duration.ofMinutes(1)));
-        intent.isFirst = true;
-        RestoreRun run = new RestoreRun(world, machine, intent);
+        Purpose purpose = new Purpose(Restore.Request.unattended(RestoreCall.of(OldBackup.URL), Duration.ofMinutes(1)));
+        purpose.isFirst = true;
+        RestoreRun run = new RestoreRun(world, machine, purpose);
         run.stepsUntilKill = !world.quiet && world.random.nextInt(4) == 0 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
     }
@@ -106,7 +103,7 @@ public final class RestoreRun extends SimulatedPorts {
         machine.restore = this;
         world.startCommand(process, () -> {
             disk = new RestoreDisk(world, machine, () -> pass(0), this::places);
-            end(intent.isFirst ? runFirst(disk) : run(disk));
+            end(purpose.isFirst ? runFirst(disk) : run(disk));
             return this;
         });
     }
@@ -114,16 +111,18 @@ public final class RestoreRun extends SimulatedPorts {
     /** The operator repeats a failed run while the group has no snapshot, or follows the advice to restore the source by hand. */
     private String runFirst(RestoreDisk files) {
         try {
-            new FirstRestore(ports(), tool(), target(files.directory, files), intent.request)
+            new FirstRestore(ports(), tool(), target(files.directory, files), purpose.request)
                     .run()
                     .ifPresent(any -> world.coverage.acted("began with a backup"));
             machine.unfinished = Optional.empty();
             return "is done";
         } catch (CommandFailed | IOException e) {
             say(String.valueOf(e.getMessage()));
-            Intent next = String.valueOf(e.getMessage()).contains("lose any later writes")
-                    ? new Intent(intent.request)
-                    : intent;
+            Purpose next = Advised.lastIn(problemOf(e))
+                            .filter(it -> it.call().equals(purpose.request.call()))
+                            .isPresent()
+                    ? new Purpose(purpose.request)
+                    : purpose;
             next.goesBack = !next.isFirst;
             machine.unfinished = machine.unfinished.map(any -> next);
             if (!world.store.hasSnapshot()) {
@@ -134,24 +133,25 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     private String run(RestoreDisk files) throws IOException {
-        Restore.Request request = intent.request;
+        Restore.Request request = purpose.request;
         world.note(
                 "operator",
-                "restores a snapshot on " + machine + ": " + RealFiles.withoutRandomNames(request.source())
-                        + request.until().asOption() + (request.replace() ? " --replace" : "")
-                        + (request.acceptsLoss() ? " " + DataChoice.ACCEPT_LOSS : ""));
+                "restores a snapshot on " + machine + ": "
+                        + RealFiles.withoutRandomNames(request.call().source())
+                        + request.call().until().asOption() + (request.call().replace() ? " --replace" : "")
+                        + (request.call().acceptsLoss() ? " " + RestoreCall.ACCEPT_LOSS : ""));
         try (Restore restore = restore(files.directory, files, request)) {
-            Question question =
-                    new Question(request.until(), world.time.now(), StoredDates.of(world), intent.acceptsSuspect);
+            Question question = new Question(
+                    request.call().until(), world.time.now(), StoredDates.of(world), purpose.acceptsSuspect);
             RestorePlan plan = restore.plan();
             lookAround();
             planned = true;
             if (plan instanceof RestorePlan.Begin begin) {
                 world.moments.planned(question, begin);
             }
-            if (request.replace()) {
-                intent.givenUp.addAll(outOfReach);
-                intent.replacesUnread |= world.losses.hasUnreadableData(machine);
+            if (request.call().replace()) {
+                purpose.givenUp.addAll(outOfReach);
+                purpose.replacesUnread |= world.losses.hasUnreadableData(machine);
             }
             taggedAt = world.time.now();
             restore.apply(plan);
@@ -159,25 +159,28 @@ public final class RestoreRun extends SimulatedPorts {
             world.coverage.acted(
                     plan instanceof RestorePlan.Begin ? "restored a cluster" : "finished an interrupted restore");
             return "is done";
-        } catch (AdvisedRefusal e) {
-            say(String.valueOf(e.getMessage()));
-            follow(e.advice(), String.valueOf(e.getMessage()));
-            return "is refused";
         } catch (CommandFailed | IOException e) {
             say(String.valueOf(e.getMessage()));
-            world.operator.reads(String.valueOf(e.getMessage()));
-            Matcher suspect = TO_RESTORE_SUSPECT.matcher(String.valueOf(e.getMessage()));
-            if (suspect.find()) {
-                follow(Advice.of(suspect.group(1), Moment.LATEST, suspect.group(2) != null), suspect.group());
+            // The simulated store has no URLs.
+            Optional<Advised> advice = Advised.lastIn(problemOf(e))
+                    .filter(it -> !SnapshotLocations.isUrl(it.call().source())
+                            || it.call().source().equals(OldBackup.URL));
+            if (advice.isPresent()) {
+                follow(
+                        advice.get(),
+                        e instanceof RefusedChoice it
+                                && it.offered().filter(this::mayBeSuspect).isPresent());
                 return "is refused";
             }
+            world.operator.reads(String.valueOf(e.getMessage()));
         }
         if (planned || !hasOldFile) {
             return "fails";
         }
         hasOldFile = false;
-        intent.goesBack = true;
-        intent.request = request(oldFile().toString(), Moment.LATEST, request.replace(), false);
+        purpose.goesBack = true;
+        purpose.request =
+                request(oldFile().toString(), Moment.LATEST, request.call().replace(), false);
         return run(files);
     }
 
@@ -186,19 +189,21 @@ public final class RestoreRun extends SimulatedPorts {
         outOfReach.addAll(world.losses.outOfReachOf(machine));
         boolean servesOrIsCorrupt = world.leader().isPresent()
                 || world.etcd.anyProcess(it -> world.api.database(it.disk).corrupt());
-        intent.goesBack |= !planned && intent.advised == 0 && intent.request.replace() && servesOrIsCorrupt;
+        purpose.goesBack |=
+                !planned && purpose.advised == 0 && purpose.request.call().replace() && servesOrIsCorrupt;
     }
 
-    private void follow(Advice advice, String refusal) {
+    private void follow(Advised advised, boolean mayBeSuspect) {
+        RestoreCall advice = advised.call();
         lookAround();
-        intent.request = intent.request.following(advice);
+        purpose.request = Restore.Request.unattended(advice, purpose.request.timeout());
         if (advice.acceptsLoss()
-                || !intent.request.isLatest()
+                || !purpose.request.call().isLatest()
                 || !advice.until().isLatest()) {
-            intent.givenUp.addAll(outOfReach);
+            purpose.givenUp.addAll(outOfReach);
         }
-        intent.acceptsSuspect |= refusal.contains("suspect");
-        if (++intent.advised > MOST_ADVICE) {
+        purpose.acceptsSuspect |= mayBeSuspect;
+        if (++purpose.advised > MOST_ADVICE) {
             return;
         }
         world.coverage.acted("followed the advice of a restore");
@@ -207,8 +212,19 @@ public final class RestoreRun extends SimulatedPorts {
         world.time.after(
                 thought,
                 () -> new RestoreRun(
-                                world, advice.on().flatMap(world.aws::machine).orElse(machine), intent)
+                                world, advised.on().flatMap(world.aws::machine).orElse(machine), purpose)
                         .start());
+    }
+
+    private static Problem problemOf(Exception failure) {
+        return failure instanceof Problem.Source it ? it.problem() : Problem.of(failure.toString());
+    }
+
+    /** The refusal says so of a suspect snapshot, and of one without a description. */
+    private boolean mayBeSuspect(Candidate data) {
+        return data.kind() == Candidate.Kind.SUSPECT
+                || (data.isStored()
+                        && world.store.files.keySet().stream().noneMatch(it -> it.endsWith(data.baseName() + ".json")));
     }
 
     private Path oldFile() throws IOException {
@@ -219,22 +235,24 @@ public final class RestoreRun extends SimulatedPorts {
 
     private void places(DataDisk data) {
         // A run that finishes an interrupted one need not repeat its --replace.
-        boolean replace = intent.request.replace()
-                || machine.unfinished.filter(it -> it.request.replace()).isPresent();
+        boolean replace = purpose.request.call().replace()
+                || machine.unfinished.filter(it -> it.request.call().replace()).isPresent();
         world.each(invariant -> invariant.restores(data.cluster, replace, taggedAt));
-        if (intent.isFirst) {
+        if (purpose.isFirst) {
             world.firstRestores.placed(machine);
         }
         world.moments.placed(data);
-        Intent begun = machine.unfinished.orElse(intent);
+        Purpose begun = machine.unfinished.orElse(purpose);
+        RestoreCall call = begun.request.call();
         OptionalLong uncheckedSince =
-                begun.request.acceptsLoss() || begun.replacesUnread ? OptionalLong.of(taggedAt) : OptionalLong.empty();
+                call.acceptsLoss() || begun.replacesUnread ? OptionalLong.of(taggedAt) : OptionalLong.empty();
+
         world.losses.placed(Objects.requireNonNull(data.committed), machine, begun::acceptsLossOf, uncheckedSince);
     }
 
     public void kill() {
         end("is killed");
-        world.time.after(RUN_AGAIN, () -> new RestoreRun(world, machine, intent).start());
+        world.time.after(RUN_AGAIN, () -> new RestoreRun(world, machine, purpose).start());
     }
 
     private void end(String how) {
@@ -284,7 +302,7 @@ public final class RestoreRun extends SimulatedPorts {
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
         if (tag.restore().isPresent() && !seen.tag().equals(Optional.of(tag))) {
             letHungMembersRecover();
-            machine.unfinished = Optional.of(intent);
+            machine.unfinished = Optional.of(purpose);
             taggedAt = world.time.now();
         }
         super.writeTag(tag, seen);

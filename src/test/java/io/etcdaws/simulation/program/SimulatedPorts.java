@@ -8,6 +8,7 @@ import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -84,8 +85,8 @@ abstract class SimulatedPorts
 
     /** With {@code --yes}. */
     static Restore.Request request(String source, Moment until, boolean replace, boolean acceptsLoss) {
-        return new Restore.Request(
-                source, Optional.empty(), until, Optional.empty(), replace, acceptsLoss, true, Duration.ofMinutes(2));
+        return Restore.Request.unattended(
+                RestoreCall.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss), Duration.ofMinutes(2));
     }
 
     @Override
@@ -130,7 +131,7 @@ abstract class SimulatedPorts
     @Override
     public void say(String line) {
         pass(0);
-        world.note("restore", RealFiles.withoutRandomNames(line));
+        world.note("restore", RealFiles.withoutRandomNames(line).replaceAll("\n *", " "));
     }
 
     @Override

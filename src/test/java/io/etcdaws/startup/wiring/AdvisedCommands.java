@@ -3,6 +3,7 @@ package io.etcdaws.startup.wiring;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ToolCommand;
@@ -29,19 +30,37 @@ import java.util.stream.Stream;
 /** Finds all commands that a message can advise: those of the two catalogs, and each record with all combinations of sample values. */
 final class AdvisedCommands {
     private static final Map<Type, List<?>> SAMPLES = Map.of(
-            boolean.class, List.of(false, true),
-            int.class, List.of(3),
-            long.class, List.of(56L),
-            Instant.class, List.of(Instant.parse("2026-01-01T12:00:00Z"), Instant.parse("2026-01-01T12:00:00.125Z")),
-            InstanceId.class, List.of(new InstanceId("i-0123456789abcdef0")),
-            MemberId.class, List.of(new MemberId(-2)),
-            ClusterId.class, List.of(new ClusterId(-1)));
+            boolean.class,
+            List.of(false, true),
+            int.class,
+            List.of(3),
+            long.class,
+            List.of(56L),
+            Instant.class,
+            List.of(Instant.parse("2026-01-01T12:00:00Z"), Instant.parse("2026-01-01T12:00:00.125Z")),
+            InstanceId.class,
+            List.of(new InstanceId("i-0123456789abcdef0")),
+            MemberId.class,
+            List.of(new MemberId(-2)),
+            ClusterId.class,
+            List.of(new ClusterId(-1)),
+            Moment.class,
+            List.of(
+                    Moment.LATEST,
+                    Moment.at(Instant.parse("2026-01-01T12:00:00.125Z")),
+                    Moment.atRevision(56),
+                    Moment.atRevision(56, new ClusterId(-1))));
 
     /** By the name of the method that takes the text. */
     private static final Map<String, List<String>> TEXTS = Map.of(
-            "listSnapshotsFrom", List.of("s3://bucket/etcd/production", "file:///mnt/backup"),
-            "historyOfNamespace", List.of("shop"),
-            "iamPolicyForSnapshots", List.of("bucket"));
+            "listSnapshotsFrom",
+            List.of("s3://bucket/etcd/production", "file:///mnt/backup"),
+            "RestoreCall.source",
+            List.of("latest", "s3://bucket/etcd/it's", "c1/2026-01-01T120000Z", "i-0123456789abcdef0", "-"),
+            "historyOfNamespace",
+            List.of("shop"),
+            "iamPolicyForSnapshots",
+            List.of("bucket"));
 
     private static final List<String> ANY_TEXT = List.of("name", "/it's a $name");
 

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -19,7 +21,8 @@ public record BackupLoss(
         Optional<DataVersion> before,
         Optional<DataVersion> left,
         Optional<DataVersion> newestLost,
-        Optional<DataVersion> newest) {
+        Optional<DataVersion> newest)
+        implements Finding {
 
     /** The purpose of a command with {@code --as-of}. */
     public static final String TO_READ = "To read the backup as it was before";
@@ -32,6 +35,19 @@ public record BackupLoss(
     /** Whether the backup as it was gives later data than the best other one, or else than the present backup. */
     public boolean wasBetterThan(Optional<DataVersion> best) {
         return isNewer(before, best.or(() -> left));
+    }
+
+    /**
+     * Adds the loss to a refusal. It advises the backup as it was, unless that gives less than the refusal has offered.
+     *
+     * @param wantsLatest whether the command asks for the end of the backup
+     */
+    public Problem addedTo(Problem refusal, Optional<DataVersion> offered, RestoreCall call, boolean wantsLatest) {
+        Problem both = refusal.and(toString());
+        RestoreCall earlier = Terms.unattended(call).again().readingAsOf(Optional.of(since));
+        return !wantsLatest || wasBetterThan(offered)
+                ? new Problem(both.text(), Fix.of("read the backup as it was before", earlier))
+                : both;
     }
 
     private static boolean isNewer(Optional<DataVersion> one, Optional<DataVersion> other) {

@@ -20,7 +20,9 @@ import java.util.Optional;
  * @param description what it is, for people
  * @param members those of its cluster, as far as they are known
  */
-public record Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members) {
+public record Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members)
+        implements Finding {
+    private static final String WITH_CHANGES = "+changes";
     private static final String OWN = "this node's own data";
 
     public enum Kind {
@@ -32,6 +34,8 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         BEFORE_RESTORE,
         /** In the group's store, but from a member whose data differed, see {@code Provenance}. */
         SUSPECT,
+        /** In the store, but its description is lost, and was made from its data. It may be suspect although it has no mark. */
+        UNDESCRIBED,
         /** A database on this node's disk. */
         DATABASE,
         /** An etcd that provides a snapshot, on this node or another one. It needs no quorum for that. */
@@ -91,18 +95,6 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         return new Candidate(path, OWN, Kind.DATABASE, version, List.of());
     }
 
-    /** Whether the etcd of this node uses this data, or would start with it. */
-    boolean isOwn() {
-        return description.equals(OWN);
-    }
-
-    /** The way to this data, if it cannot be restored on this node. */
-    public Optional<String> whyOutOfReach() {
-        return kind == Kind.OUT_OF_REACH
-                ? Optional.of("this node cannot fetch " + this + ". To restore it, run the command on " + name)
-                : Optional.empty();
-    }
-
     /** The same snapshot, found in the location of a group. Its members may serve on: a copy of their data does not replace them. */
     public Candidate ofGroup(String group) {
         return new Candidate(name, description + " of group " + group, Kind.GIVEN, version, List.of());
@@ -118,7 +110,7 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
     public Candidate withChanges(long revision, Optional<Instant> at) {
         Instant reached = at.filter(version.at()::isBefore).orElse(version.at());
         return new Candidate(
-                name + "+changes",
+                name + WITH_CHANGES,
                 description + " and the changes after it",
                 Kind.CHANGES,
                 new DataVersion(version.cluster(), revision, reached),
@@ -126,7 +118,25 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
     }
 
     public boolean isStored() {
-        return kind == Kind.SNAPSHOT || kind == Kind.CHANGES || kind == Kind.BEFORE_RESTORE || kind == Kind.SUSPECT;
+        return isBase() || kind == Kind.CHANGES || kind == Kind.SUSPECT;
+    }
+
+    /** Whether a replay can begin with it. */
+    boolean isBase() {
+        return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;
+    }
+
+    boolean isOnNode() {
+        return kind == Kind.DATABASE || kind == Kind.RUNNING_MEMBER || kind == Kind.OUT_OF_REACH;
+    }
+
+    /** The name of the snapshot that a replay begins with, or else its own. */
+    public String baseName() {
+        return kind == Kind.CHANGES ? name.substring(0, name.length() - WITH_CHANGES.length()) : name;
+    }
+
+    boolean isOfSameCluster(Candidate other) {
+        return version.cluster().filter(other.version()::isOf).isPresent();
     }
 
     @Override

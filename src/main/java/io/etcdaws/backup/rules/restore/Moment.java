@@ -3,9 +3,11 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The point in a cluster's history that an operator asks for: a time, a revision, or neither for the end. A time selects data only after
@@ -40,6 +42,11 @@ public record Moment(
         return new Moment(Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), true);
     }
 
+    /** The last data of a cluster. No option names it. */
+    public static Moment endOf(ClusterId cluster) {
+        return new Moment(Optional.empty(), OptionalLong.empty(), Optional.of(cluster), Set.of(), true);
+    }
+
     /** The moment to advise for some data. It names the cluster, because another one with the same revision may appear later. */
     public static Moment of(DataVersion data) {
         return new Moment(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), true);
@@ -52,7 +59,7 @@ public record Moment(
     /** What the plan must say if the data is not that of the time itself. */
     public Optional<String> warning() {
         return time.filter(any -> !exact)
-                .map(it -> "Its cluster has no recorded changes, so this is the last snapshot before " + it
+                .map(it -> "its cluster has no recorded changes, so this is the last snapshot before " + it
                         + ". It lacks the writes between the two");
     }
 
@@ -88,23 +95,25 @@ public record Moment(
     }
 
     private boolean includesKeysOf(DataVersion data) {
-        return includes(data.revision()) && cluster.stream().allMatch(data::isOf);
-    }
-
-    /** Whether other data may stand in for data that cannot be used. The same revision of another cluster is unrelated to it. */
-    boolean mayReplace(Candidate unusable, Candidate other) {
-        return revision.isEmpty()
-                || unusable.version().cluster().equals(other.version().cluster());
+        return (time.isEmpty() || revision.isPresent())
+                && includes(data.revision())
+                && cluster.stream().allMatch(data::isOf);
     }
 
     /** As the operator types it, after a space; empty for the latest. */
     public String asOption() {
+        return words().stream().map(word -> " " + word).collect(Collectors.joining());
+    }
+
+    /** The option and its value. */
+    public List<String> words() {
         if (time.isPresent()) {
-            return " --at " + time.get();
+            return List.of("--at", time.get().toString());
         }
         return revision.isEmpty()
-                ? ""
-                : " --revision " + revision.getAsLong()
-                        + cluster.map(it -> "@" + it).orElse("");
+                ? List.of()
+                : List.of(
+                        "--revision",
+                        revision.getAsLong() + cluster.map(it -> "@" + it).orElse(""));
     }
 }

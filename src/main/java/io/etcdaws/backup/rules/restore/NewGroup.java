@@ -3,6 +3,9 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import java.util.List;
@@ -49,15 +52,19 @@ public final class NewGroup {
     }
 
     /** Why the restore must not begin, and the way on. */
-    public static Optional<String> objection(Observation seen, Trace trace, String source) {
+    public static Optional<Problem> objection(Observation seen, Trace trace, String source) {
         String refusal = source + " is only used for a new group, but ";
         if (trace == Trace.BACKUP) {
-            return Optional.of(refusal + "group " + seen.group().name() + " has a backup of its own. To restore that, "
-                    + Advice.of(Advice.LATEST, Moment.LATEST, false).instruction());
+            return Optional.of(new Problem(
+                    refusal + "group " + seen.group().name() + " has a backup of its own",
+                    Fix.of("restore that backup", OwnCommand.RESTORE_LATEST)));
         }
         return (trace == Trace.MARK ? Optional.of("this group has restored a backup before") : whyNotNew(seen))
-                .map(why -> refusal + why + ". To restore it nevertheless, and lose any later writes, "
-                        + Advice.of(source, Moment.LATEST, false).instruction());
+                .map(why -> new Problem(refusal + why, toRestoreByHand(source)));
+    }
+
+    public static Fix toRestoreByHand(String source) {
+        return Fix.of("restore it nevertheless, and lose any later writes", RestoreCall.of(source));
     }
 
     /** An unfinished restore that replaces nothing is the first one. Its data cannot have served without the mark. */

@@ -15,6 +15,11 @@ public final class RestoredRevision {
 
     private RestoredRevision() {}
 
+    /** Whether a cluster with this revision began with a restore, and not at revision 1. */
+    static boolean isRaised(long revision) {
+        return revision >= MARGIN;
+    }
+
     public static long of(Instant now, long highestKnown) {
         long floor = now.toEpochMilli() * 1_000;
         return floor > highestKnown ? floor : highestKnown + MARGIN;

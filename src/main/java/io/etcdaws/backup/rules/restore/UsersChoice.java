@@ -20,7 +20,7 @@ public record UsersChoice(Candidate data, List<String> warnings) {
      *
      * @param versions empty if one cannot be read. The chosen data is only asked for if it matters, because that may fetch a snapshot
      */
-    public static UsersChoice of(Candidate chosen, DataChoice choice, Function<Candidate, OptionalLong> versions) {
+    public static UsersChoice of(Candidate chosen, Choice choice, Function<Candidate, OptionalLong> versions) {
         List<String> warnings = new ArrayList<>();
         Map<Candidate, Long> rivals = new LinkedHashMap<>();
         for (Candidate rival : rivalsOf(chosen, choice)) {
@@ -40,7 +40,7 @@ public record UsersChoice(Candidate data, List<String> warnings) {
         }
         Map.Entry<Candidate, Long> best = rivals.entrySet().stream()
                 .filter(it -> it.getValue() > ofChosen.getAsLong() && hasSameKeys(it.getKey(), chosen))
-                .filter(it -> it.getKey().whyOutOfReach().isEmpty())
+                .filter(it -> it.getKey().kind() != Candidate.Kind.OUT_OF_REACH)
                 .max(Map.Entry.comparingByValue())
                 .orElse(Map.entry(chosen, ofChosen.getAsLong()));
         rivals.entrySet().stream()
@@ -52,11 +52,11 @@ public record UsersChoice(Candidate data, List<String> warnings) {
     }
 
     /** A replay has the users of its snapshot, so data with a lower revision can have later ones. */
-    private static List<Candidate> rivalsOf(Candidate chosen, DataChoice choice) {
-        return choice.known().candidates().stream()
-                .filter(it -> !choice.criteria().isDeliberate() && !it.isStored() && !it.equals(chosen))
-                .filter(it ->
-                        it.version().cluster().filter(chosen.version()::isOf).isPresent())
+    private static List<Candidate> rivalsOf(Candidate chosen, Choice choice) {
+        return choice.ranked().stream()
+                .map(Choice.Ranked::data)
+                .filter(it -> choice.intent() instanceof Intent.Latest && it.isOnNode() && !it.equals(chosen))
+                .filter(it -> it.isOfSameCluster(chosen))
                 .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == Candidate.Kind.CHANGES)
                 .toList();
     }

@@ -45,13 +45,14 @@ final class NewGroupTest {
     @CsvSource(delimiter = '|', textBlock = """
     ''                         | NONE   | no objection
     restoring c1 on i-0000000a | NONE   | no objection
-    restoring c1 on i-0000000a | MARK   | lose any later writes, run: etcd-aws snapshot restore s3://old/etcd
+    restoring c1 on i-0000000a | MARK   | lose any later writes: etcd-aws snapshot restore s3://old/etcd
     ''                         | MARK   | has restored a backup before
-    ''                         | BACKUP | run: etcd-aws snapshot restore latest
+    ''                         | BACKUP | that backup: etcd-aws snapshot restore latest
     c1                         | NONE   | tag names cluster c1
     """)
     void aGroupThatMayHaveServedNeverBeginsAgain(String tag, NewGroup.Trace trace, String expected) {
         String said = NewGroup.objection(seen("a", "a idle; b idle; c idle", tag), trace, SOURCE)
+                .map(it -> it.toString().replace("\n ", ""))
                 .orElse("no objection");
 
         assertTrue(said.contains(expected), said);

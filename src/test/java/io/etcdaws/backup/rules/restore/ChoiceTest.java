@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.model.ClusterTag;
@@ -17,13 +18,14 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,22 +34,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster had the members A, B and C. This node is A. Unless a test says otherwise, only the instances that it names exist. */
-class DataChoiceTest {
+class ChoiceTest {
     private static final List<Member> MEMBERS = List.of(A, B, C);
     private static final PeerState STOPPED = new PeerState.NotServing();
     private static final PeerState HANGS = new PeerState.Silent("timed out");
 
     private final List<Candidate> candidates = new ArrayList<>();
-    private final Map<ClusterId, String> unlisted = new HashMap<>();
-    private final List<String> gaps = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
     private final Map<Integer, PeerState> nodes = new TreeMap<>(Map.of(1, STOPPED));
-    private final List<DataVersion> firstChanges = new ArrayList<>();
+
     private Moment until = Moment.LATEST;
     private String tag = "c1";
     private boolean replace;
@@ -62,10 +65,39 @@ class DataChoiceTest {
         return Samples.observation(T0, Samples.SELF, group, DataDirectory.EMPTY, peers);
     }
 
-    private DataChoice choice() {
-        boolean goesBack = DataChoice.goesBack(replace, false, seen());
-        DataChoice.Criteria criteria = new DataChoice.Criteria(false, until, goesBack, replace, acceptsLoss);
-        return new DataChoice(criteria, new KnownData(candidates, Map.of(), unlisted, gaps, firstChanges), seen());
+    private Choice choice() {
+        RestoreCall call = RestoreCall.of("latest").at(until).replacing(replace).acceptingLoss(acceptsLoss);
+        Inventory inventory = new Inventory(
+                        Optional.of("s3://bucket/etcd/"), Optional.of(seen()), List.copyOf(candidates))
+                .with(findings);
+        return Choice.of(Intent.of(until, Terms.in(seen(), call, false, false)), inventory);
+    }
+
+    private Optional<Candidate> chosen() {
+        return choice().chosen().map(Choice.Ranked::data);
+    }
+
+    private Problem refusal() {
+        return choice().refusal().orElseThrow().problem();
+    }
+
+    private List<String> advice() {
+        return Advised.allIn(refusal()).stream()
+                .map(it -> it.call().line().replace("etcd-aws snapshot restore ", ""))
+                .toList();
+    }
+
+    private Candidate continued(Candidate snapshot, long revision, Instant at) {
+        findings.add(new Finding.Continuation(snapshot, revision, Optional.of(at), Optional.empty(), false, List.of()));
+        return snapshot.withChanges(revision, Optional.of(at));
+    }
+
+    private void damage(Candidate data) {
+        findings.add(new Finding.Flaw(data.name(), Finding.Flaw.Kind.DAMAGED, Problem.of(data.name() + " is damaged")));
+    }
+
+    private void recorded(long cluster, long revision, Instant at) {
+        findings.add(new Finding.Recorded(new DataVersion(Optional.of(new ClusterId(cluster)), revision, at)));
     }
 
     private Candidate stored(Kind kind, long cluster, long revision) {
@@ -101,33 +133,32 @@ class DataChoiceTest {
     }
 
     private void assertRestores(Candidate expected) {
-        assertEquals(Optional.of(expected), choice().latest());
-        assertEquals(Optional.empty(), choice().objection(expected));
+        assertEquals(Optional.empty(), choice().refusal());
+        assertEquals(Optional.of(expected), chosen());
     }
 
     private void assertRefusesUntilTheLossIsAccepted(Candidate next, String why) {
-        assertEquals(Optional.of(next), choice().latest());
-        String objection = choice().objection(next).orElseThrow();
+        String objection = refusal().toString();
         assertTrue(objection.contains(why), objection);
         assertEquals(
                 "etcd-aws snapshot restore " + next.name(),
-                choice().commandFor(next).split(" --", -1)[0]);
+                choice().commandFor(next).line().split(" --", -1)[0]);
         acceptsLoss = true;
         assertRestores(next);
     }
 
     private String warnings(Candidate chosen) {
-        return String.join("\n", choice().warnings(chosen));
+        return String.join("\n", choice().lines(chosen));
     }
 
     @Test
     void aClusterWithoutWritesIsNewerThanASnapshotOnlyIfTheTagNamesIt() {
         Candidate snapshot = stored(Kind.SNAPSHOT, 0xc2, 10);
         Candidate empty = withoutQuorum(1, 1);
-        assertEquals(Optional.of(empty), choice().latest());
+        assertEquals(Optional.of(empty), chosen());
 
         tag = "c3";
-        assertEquals(Optional.of(snapshot), choice().latest());
+        assertEquals(Optional.of(snapshot), chosen());
         assertTrue(warnings(empty).contains("will be lost: s10"));
     }
 
@@ -147,66 +178,35 @@ class DataChoiceTest {
         Candidate own = withoutQuorum(1, 60);
         nodes.putAll(Map.of(2, HANGS, 3, HANGS));
 
-        assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
+        assertEquals(
+                "etcd-aws snapshot restore i-0000000a --accept-data-loss",
+                choice().commandFor(own).line());
         replace = true;
-        assertEquals("etcd-aws snapshot restore i-0000000a --accept-data-loss", choice().commandFor(own));
-    }
-
-    @Test
-    void theNodesGiveUpOnlyWhatThePlanShowsUnlessMoreIsAccepted() {
-        Candidate snapshot = snapshot(10);
-        withoutQuorum(1, 60);
-        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
-
-        acceptsLoss = true;
-        assertEquals(Optional.empty(), choice().limit(snapshot));
-    }
-
-    @Test
-    void namedDataDoesNotGiveUpWritesAfterThePlan() {
-        Candidate given = snapshot(10).ofGroup("other");
-        withoutQuorum(1, 60);
-
-        assertEquals(Optional.empty(), choice().limit(given));
-        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limitWhileLost(given));
-    }
-
-    @Test
-    void anAcceptedLossDoesNotGiveUpLaterWritesIfEtcdDidNotServeDuringThePlan() {
-        acceptsLoss = true;
-        Candidate snapshot = snapshot(10);
-        Candidate setAside = stored(Kind.DATABASE, 0xc1, 20);
-        assertEquals(Optional.empty(), choice().limitWhileLost(setAside));
-
-        Candidate waiting = running(1, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
-        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limitWhileLost(snapshot));
-
-        candidates.remove(waiting);
-        nodes.put(1, HANGS);
-        candidates.add(Candidate.ownDatabase("member/snap/db", waiting.version()));
-        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limitWhileLost(snapshot));
-
-        replace = true;
-        assertEquals(Optional.empty(), choice().limitWhileLost(snapshot));
+        assertEquals(
+                "etcd-aws snapshot restore i-0000000a --accept-data-loss",
+                choice().commandFor(own).line());
     }
 
     @Test
     void theAdviceIsNotOlderThanTheDataOfAnyNode() {
-        Candidate snapshot = snapshot(10);
+        snapshot(10);
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
         assertEquals(
-                Advice.latestOn(Samples.instance(2).id()),
-                choice().adviceFor(choice().bestBeside(Optional.of(snapshot)).orElseThrow()));
+                List.of(new Advised(
+                        RestoreCall.of("latest"),
+                        Optional.of(Samples.instance(2).id()))),
+                Advised.allIn(refusal()));
 
         Candidate own = withoutQuorum(1, 60);
-        assertEquals(Optional.of(own), choice().bestBeside(Optional.of(snapshot)));
+        assertEquals(Optional.of(own), choice().best());
     }
 
     @Test
     void aMemberOutsideTheGroupThatGivesNoRevisionMayHaveNewerData() {
         Candidate snapshot = snapshot(10);
-        assertTrue(choice().objection(snapshot, new Address("10.0.9.9"), OptionalLong.empty())
-                .isPresent());
+        findings.add(new Finding.Outsider(CLUSTER, new Address("10.0.9.9"), OptionalLong.empty()));
+
+        assertRefusesUntilTheLossIsAccepted(snapshot, "newer data may exist at 10.0.9.9");
     }
 
     @Test
@@ -235,8 +235,10 @@ class DataChoiceTest {
     void aRunThatWentBackStillDoesAfterItHasStoppedTheCluster() {
         tag = "replacing c2 on i-0000000a replaces c1";
 
-        assertTrue(DataChoice.goesBack(true, true, seen()));
-        assertFalse(DataChoice.goesBack(true, false, seen()));
+        assertTrue(Terms.in(seen(), RestoreCall.of("latest").replacing(true), false, true)
+                .goesBack());
+        assertFalse(Terms.in(seen(), RestoreCall.of("latest").replacing(true), false, false)
+                .goesBack());
     }
 
     @Test
@@ -249,7 +251,7 @@ class DataChoiceTest {
 
     private UsersChoice byUsers(Map<Candidate, Integer> versions) {
         return UsersChoice.of(
-                choice().latest().orElseThrow(),
+                chosen().orElseThrow(),
                 choice(),
                 it -> Stream.ofNullable(versions.get(it))
                         .mapToLong(Integer::longValue)
@@ -272,7 +274,7 @@ class DataChoiceTest {
 
     @Test
     void namesUsersThatAreLaterThanThoseOfAReplayOrCannotBeRead() {
-        Candidate replayed = stored(Kind.CHANGES, 0xc1, 60);
+        Candidate replayed = continued(snapshot(10), 60, T0);
         Candidate own = withoutQuorum(1, 59);
         withoutQuorum(2, 59);
 
@@ -305,8 +307,7 @@ class DataChoiceTest {
     void aReplayIsNotMistakenForALaterSnapshotWithTheSameRevisionAndTime() {
         Candidate base = snapshot(9);
         DataVersion later = snapshot(26).version();
-        Candidate replayed = base.withChanges(26, Optional.of(later.at()));
-        candidates.add(replayed);
+        Candidate replayed = continued(base, 26, later.at());
         until = Moment.proven(later.at().minusMillis(1), CLUSTER, 26, Set.of(later));
 
         assertRestores(replayed);
@@ -317,7 +318,7 @@ class DataChoiceTest {
         Candidate snapshot = snapshot(10);
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
 
-        assertRefusesUntilTheLossIsAccepted(snapshot, "run the command on i-0000000b");
+        assertRefusesUntilTheLossIsAccepted(snapshot, "Run on i-0000000b");
     }
 
     @Test
@@ -325,7 +326,7 @@ class DataChoiceTest {
         Candidate snapshot = snapshot(10);
         nodes.put(2, STOPPED);
 
-        assertRefusesUntilTheLossIsAccepted(snapshot, "i-0000000b may have newer data");
+        assertRefusesUntilTheLossIsAccepted(snapshot, "data on i-0000000b, which may have later changes");
     }
 
     @Test
@@ -352,7 +353,7 @@ class DataChoiceTest {
         assertRestores(onlySnapshotWithMember("i-0000000c", "etcd-3.example"));
         assertRestores(onlySnapshotWithMember("etcd-3", "192.0.2.3"));
         assertRefusesUntilTheLossIsAccepted(
-                onlySnapshotWithMember("etcd-3", "etcd-3.example"), "i-0000000b may have newer data");
+                onlySnapshotWithMember("etcd-3", "etcd-3.example"), "data on i-0000000b, which may have later changes");
     }
 
     private Candidate onlySnapshotWithMember(String name, String host) {
@@ -365,7 +366,7 @@ class DataChoiceTest {
 
     @Test
     void refusesWhileTheBucketIsDownAndOffersThisNodesData() {
-        gaps.add("cannot list the snapshots");
+        findings.add(new Finding.Unexamined("cannot list the snapshots"));
 
         assertRefusesUntilTheLossIsAccepted(withoutQuorum(1, 60), "cannot list the snapshots");
     }
@@ -377,10 +378,10 @@ class DataChoiceTest {
 
         assertRestores(snapshot);
         assertEquals("", warnings(snapshot));
-        assertFalse(choice().known().mayRecover(snapshot, seen()));
+        assertFalse(choice().mayRecover(snapshot, seen()));
 
         nodes.put(5, HANGS);
-        assertTrue(choice().known().mayRecover(snapshot, seen()));
+        assertTrue(choice().mayRecover(snapshot, seen()));
     }
 
     @Test
@@ -390,7 +391,7 @@ class DataChoiceTest {
         tag = "restoring c2 on i-0000000a replaces c1";
         assertRestores(wanted);
         tag = "c2 replaces c1";
-        assertEquals(Optional.of(wanted), choice().latest());
+        assertEquals(Optional.of(wanted), chosen());
 
         tag = "c1";
         serving(60);
@@ -416,24 +417,29 @@ class DataChoiceTest {
     @ParameterizedTest
     @CsvSource({"20, 20", "12, 15"})
     void afterADamagedSnapshotTheDataThatLeadsFurthestIsOffered(long recorded, long offered) {
-        snapshot(10);
+        continued(snapshot(10), recorded, T0);
         withoutQuorum(1, 15);
-        Candidate damaged = snapshot(30);
+        damage(snapshot(30));
 
-        Optional<Candidate> next = choice().nextAfter(damaged, it -> it.withChanges(recorded, Optional.empty()));
-
-        assertEquals(offered, next.orElseThrow().version().revision());
+        assertEquals(
+                offered,
+                choice().refusal()
+                        .orElseThrow()
+                        .offered()
+                        .orElseThrow()
+                        .version()
+                        .revision());
     }
 
     @Test
     void theDataOfANodeIsOfferedIfTheOnlySnapshotBeforeAMomentIsDamaged() {
-        Candidate damaged = snapshot(10);
+        damage(snapshot(10));
         Candidate own = withoutQuorum(1, 15);
 
         until = Moment.atRevision(15);
-        assertEquals(Optional.of(own), choice().nextAfter(damaged, it -> it));
+        assertEquals(Optional.of(own), choice().refusal().orElseThrow().offered());
         until = Moment.atRevision(14);
-        assertEquals(Optional.empty(), choice().nextAfter(damaged, it -> it));
+        assertEquals(Optional.empty(), choice().refusal().orElseThrow().offered());
     }
 
     @Test
@@ -443,16 +449,14 @@ class DataChoiceTest {
         serving(1);
         replace = true;
 
-        assertTrue(warnings(empty).contains("run: etcd-aws snapshot restore s500 --replace"), warnings(empty));
+        assertEquals(Optional.of(new ClusterId(0xc0)), choice().forgottenCluster(empty));
     }
 
     @Test
     void refusesToChooseBetweenASuspectSnapshotAndAnOlderOne() {
         Candidate good = snapshot(10);
         stored(Kind.SUSPECT, 0xc1, 20);
-        assertRefusesUntilTheLossIsAccepted(good, "To restore it nevertheless, run: etcd-aws snapshot restore s20");
-        assertTrue(DataChoice.suspectOfAnotherGroup(candidates, good, Moment.LATEST)
-                .isPresent());
+        assertRefusesUntilTheLossIsAccepted(good, "the later snapshot s20");
     }
 
     @Test
@@ -462,15 +466,15 @@ class DataChoiceTest {
         serving(60);
         replace = true;
         assertRestores(good);
-        assertTrue(warnings(good).contains("Skipping a later snapshot: s20"), warnings(good));
+        assertTrue(warnings(good).contains("The later snapshot s20"), warnings(good));
         assertTrue(warnings(suspect).contains("This snapshot is suspect"), warnings(suspect));
     }
 
     @Test
     void namesASuspectSnapshotOnlyIfNoGoodOneIsLater() {
         stored(Kind.SUSPECT, 0xc1, 20);
-        assertEquals(Optional.empty(), choice().latest());
-        assertTrue(choice().whyNoneIsUsable().orElseThrow().endsWith("etcd-aws snapshot restore s20"));
+        assertEquals(Optional.empty(), chosen());
+        assertEquals(List.of("s20"), advice());
         Candidate good = snapshot(30);
         assertRestores(good);
         assertEquals("", warnings(good));
@@ -490,7 +494,7 @@ class DataChoiceTest {
     void refusesAnEarlierClusterIfALaterOneHasLeftOnlyChanges(String text) {
         Candidate earlier = snapshot(10);
         tag = text;
-        firstChanges.add(new DataVersion(Optional.of(new ClusterId(0xc2)), 900, T0));
+        recorded(0xc2, 900, T0);
 
         assertRefusesUntilTheLossIsAccepted(earlier, "the store has changes of the later cluster c2");
     }
@@ -507,29 +511,109 @@ class DataChoiceTest {
     void goesOnIfALaterClusterMayNeverHaveHadData(String text, boolean warns) {
         Candidate earlier = snapshot(10);
         tag = text;
-        firstChanges.add(new DataVersion(Optional.of(new ClusterId(0xc0)), 900, T0.minusSeconds(500)));
+        recorded(0xc0, 900, T0.minusSeconds(500));
 
         assertRestores(earlier);
         assertEquals(warns, warnings(earlier).contains("later cluster"), warnings(earlier));
     }
 
-    @Test
-    void goesBackToAMomentBeforeTheClusterWhoseSnapshotsAreMissing() {
-        Candidate earlier = snapshot(10);
+    @ParameterizedTest
+    @CsvSource({"900, true", "1798449046565003, false"})
+    void aRevisionFitsALaterClusterUnlessARestoreHasRaisedItsRevisions(long later, boolean fits) {
+        Candidate replayed = continued(snapshot(10), 25, T0.minusSeconds(50));
+        stored(Kind.SNAPSHOT, 0xc2, later);
         tag = "c2 replaces c1";
-        firstChanges.add(new DataVersion(Optional.of(new ClusterId(0xc2)), 900, T0.minusSeconds(20)));
+        until = Moment.atRevision(25);
+        acceptsLoss = true;
 
-        until = Moment.atRevision(899);
-        assertRestores(earlier);
-        until = Moment.atRevision(900);
-        assertRefusesUntilTheLossIsAccepted(earlier, "later cluster c2");
+        if (fits) {
+            assertEquals(List.of("latest --revision 25@c1"), advice());
+            until = Moment.atRevision(25, CLUSTER);
+        }
+        assertRestores(replayed);
+    }
+
+    @Test
+    void aRevisionThatTwoClustersHadIsRefusedWithTheCommandOfEach() {
+        stored(Kind.SNAPSHOT, 0xc0, 20);
+        Candidate present = snapshot(25);
+        serving(60);
+        until = Moment.atRevision(25);
+        replace = true;
+        acceptsLoss = true;
+        assertRestores(present);
+
+        recorded(0xc0, 25, T0.minusSeconds(500));
+        assertEquals(List.of("latest --revision 25@c1 --replace", "latest --revision 25@c0 --replace"), advice());
+    }
+
+    @Test
+    void aTimeBetweenTheSnapshotsOfTwoClustersIsRefusedWithTheCommandOfEach() {
+        Candidate last = lastSnapshotBeforeTheTime();
+        stored(Kind.SNAPSHOT, 0xc2, 500);
+        assertEquals(List.of("s10", "s500"), advice());
+
+        stored(Kind.BEFORE_RESTORE, 0xc1, 20);
+        assertRestores(last);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTimeIsRefusedIfAClusterWithoutSnapshotsMayHaveServed(boolean isTagged) {
+        Candidate last = lastSnapshotBeforeTheTime();
+        assertRestores(last);
+
+        if (isTagged) {
+            tag = "c2 replaces c1";
+        } else {
+            recorded(0xc2, 500, T0.minusSeconds(500));
+            tag = "production";
+        }
+        assertEquals(List.of("s10"), advice());
+        assertTrue(refusal().text().contains("more than one cluster may have served"), refusal()::toString);
+    }
+
+    private Candidate lastSnapshotBeforeTheTime() {
+        Candidate last = snapshot(10);
+        until = new Moment(
+                Optional.of(last.version().at().plusMillis(500)),
+                OptionalLong.of(10),
+                Optional.of(CLUSTER),
+                Set.of(),
+                false);
+        acceptsLoss = true;
+        return last;
+    }
+
+    @Test
+    void keysAreReadFromTheLastSnapshotThenFromTheNextAndThenFromAnEarlierOne() {
+        LongStream.of(10, 20, 30, 40, 50).forEach(this::snapshot);
+
+        assertEquals(
+                List.of("s30", "s40", "s20"),
+                new DataRanking(Intent.at(Moment.atRevision(35, CLUSTER)), choice().inventory())
+                        .toReadKeysFrom().stream().map(Candidate::name).toList());
+    }
+
+    @Test
+    void oneCallTellsWhetherAPlainRestoreIsRefusedAndWhatItLoses() {
+        Candidate snapshot = snapshot(10);
+        nodes.put(2, STOPPED);
+
+        Choice plain = Choice.of(Intent.plainLatest(), choice().inventory());
+
+        assertEquals(snapshot, plain.chosen().orElseThrow().data());
+        assertEquals(
+                List.of(Loss.Need.ACCEPTED_LOSS),
+                plain.chosen().orElseThrow().losses().stream().map(Loss::need).toList());
+        assertTrue(plain.refusal().isPresent());
     }
 
     @Test
     void needsNoSnapshotOfTheTaggedClusterIfThisNodeHasItsData() {
         Candidate earlier = stored(Kind.SNAPSHOT, 0xc0, 10);
         tag = "c1 replaces c0";
-        firstChanges.add(new DataVersion(Optional.of(CLUSTER), 11, T0));
+        recorded(0xc1, 11, T0);
         assertRestores(withoutQuorum(1, 60));
 
         serving(60);
@@ -542,19 +626,19 @@ class DataChoiceTest {
     void refusesToLoseTheNewerDataOfAMemberThatAwsDoesNotList() {
         Candidate planned = withoutQuorum(1, 60);
         Address outside = new Address("10.0.9.9");
+        findings.add(new Finding.Outsider(CLUSTER, outside, OptionalLong.of(60)));
+        assertRestores(planned);
 
-        assertEquals(Optional.empty(), choice().objection(planned, outside, OptionalLong.of(60)));
-        assertTrue(choice().objection(planned, outside, OptionalLong.of(61))
-                .orElseThrow()
-                .contains("at 10.0.9.9 (revision 61)"));
-        acceptsLoss = true;
-        assertEquals(Optional.empty(), choice().objection(planned, outside, OptionalLong.of(61)));
+        Finding.Outsider newer = new Finding.Outsider(CLUSTER, outside, OptionalLong.of(61));
+        assertTrue(choice().lossOutside(planned, List.of(newer)).isPresent());
+        findings.add(newer);
+        assertRefusesUntilTheLossIsAccepted(planned, "at 10.0.9.9 (revision 61)");
     }
 
     @Test
     void noticesChangesAfterThePlan() {
         Candidate planned = withoutQuorum(1, 60);
-        DataChoice choice = choice();
+        Choice choice = choice();
 
         assertEquals(Optional.empty(), choice.overtaking(planned, () -> List.of(planned)));
         assertEquals(Optional.of(planned.at(61)), choice.overtaking(planned, () -> List.of(planned.at(61))));
@@ -565,11 +649,10 @@ class DataChoiceTest {
     void snapshotsThatCannotBeListedBlockOnlyIfTheirClusterMayBeLater(String cluster, boolean blocks) {
         tag = "restoring c3 on i-0000000a replaces c2 c1 c0";
         Candidate snapshot = snapshot(5);
-        unlisted.put(ClusterId.parseHex(cluster), "has no permission");
+        findings.add(new Finding.Hidden(
+                ClusterId.parseHex(cluster), Optional.empty(), "has no permission", true, Optional.empty()));
 
-        assertEquals(blocks, choice().objection(snapshot).isPresent());
-        assertEquals(
-                "Skipping the snapshots of cluster " + cluster + ", because etcd-aws has no permission",
-                choice().warnings(snapshot).get(0));
+        assertEquals(blocks, choice().refusal().isPresent());
+        assertTrue(warnings(snapshot).endsWith("etcd-aws has no permission"), warnings(snapshot));
     }
 }

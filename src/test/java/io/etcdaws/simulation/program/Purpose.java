@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** What an operator means by a restore, over all its commands. It follows from the world, and never from what the program makes of it. */
-public final class Intent {
+public final class Purpose {
     /** The command that the operator runs, or runs next. */
     Restore.Request request;
 
@@ -27,9 +27,9 @@ public final class Intent {
     /** The writes that were out of reach when the operator agreed to lose what is out of reach. */
     final Set<Clients.Write> givenUp = new HashSet<>();
 
-    Intent(Restore.Request request) {
+    Purpose(Restore.Request request) {
         this.request = request;
-        this.goesBack = !request.until().isLatest();
+        this.goesBack = !request.call().until().isLatest();
     }
 
     boolean acceptsLossOf(Clients.Write write) {

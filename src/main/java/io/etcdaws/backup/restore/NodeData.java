@@ -1,14 +1,10 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
-import io.etcdaws.backup.rules.restore.DataChoice;
-import io.etcdaws.backup.rules.restore.KnownData;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.MemberWithData;
@@ -17,7 +13,6 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Database;
-import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -34,135 +29,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
-/** Finds all data of the group: in the store, on this node's disk, and on the other nodes. What is broken does not hide the rest. */
-final class DataInventory {
+/** Finds the data on this node's disk, and on the other nodes. What is broken does not hide the rest. */
+final class NodeData {
     private final RestorePorts ports;
     private final EtcdTool tool;
     private final RestoredData data;
     private final Workspace workspace;
-    private final Optional<Backup> backup;
     private final Observation seen;
     private final List<Source> sources = new ArrayList<>();
+    private final List<Finding> problems = new ArrayList<>();
 
-    private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
-    private final Map<ClusterId, String> unlisted = new LinkedHashMap<>();
-    private final List<String> gaps = new ArrayList<>();
-    private final List<String> damaged = new ArrayList<>();
-    private final List<DataVersion> firstChanges = new ArrayList<>();
-    private Optional<IOException> storeFailure = Optional.empty();
-
-    DataInventory(
-            RestorePorts ports,
-            EtcdTool tool,
-            RestoredData data,
-            Workspace workspace,
-            Optional<Backup> backup,
-            Observation seen)
+    NodeData(RestorePorts ports, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen)
             throws IOException {
         this.ports = ports;
         this.tool = tool;
         this.data = data;
         this.workspace = workspace;
-        this.backup = backup;
         this.seen = seen;
-        addSnapshots();
         List<Candidate> running = running(ports, seen);
         addOwnData(running.stream().filter(this::isOwn).findFirst());
         running.stream().filter(it -> !isOwn(it)).forEach(member -> sources.add(streamed(member)));
     }
 
-    /** Adds the latest snapshot with the changes that were recorded after it, if the choice needs them. */
-    Optional<Source> addChanges(DataChoice choice) {
-        Optional<Candidate> base =
-                choice.latestSnapshot().filter(it -> choice.criteria().takesChanges());
-        if (base.isEmpty()) {
-            return Optional.empty();
-        }
-        ReplaySources recorded = recorded(choice.criteria().until());
-        try {
-            long last = recorded.backup()
-                    .lastChangesAfter(base.get().version())
-                    .map(ChangeFile::last)
-                    .orElse(base.get().version().revision());
-            Optional<Source> replayed =
-                    choice.needsChanges(base.get(), last) ? recorded.addTo(base.get()) : Optional.empty();
-            replayed.ifPresent(it -> sources.add(0, it));
-            return replayed;
-        } catch (IOException e) {
-            gaps.add("cannot list the recorded changes (" + FileErrors.describe(e) + ")");
-            return Optional.empty();
-        }
+    Observation seen() {
+        return seen;
     }
 
-    /** Notes which clusters have recorded changes, because their snapshots may be missing. */
-    void addFirstChanges(Moment until) {
-        try {
-            if (hasBackup()) {
-                for (ClusterId cluster : backup.orElseThrow().files().recordedClusters()) {
-                    addFirstChange(backup.orElseThrow(), cluster, until);
-                }
-            }
-        } catch (IOException e) {
-            gaps.add("cannot tell whether a later cluster has recorded changes (" + FileErrors.describe(e) + ")");
-        }
+    List<Source> sources() {
+        return sources;
     }
 
-    private void addFirstChange(Backup stored, ClusterId cluster, Moment until) throws IOException {
-        boolean hasSnapshot = stored.catalog().clusters().contains(cluster);
-        if (hasSnapshot && until.isLatest()) {
-            return; // It is not missing. With --as-of, its first file follows all that were pruned.
-        }
-        try {
-            stored.changesOf(cluster)
-                    .first()
-                    .ifPresent(
-                            file -> firstChanges.add(new DataVersion(Optional.of(cluster), file.first(), file.at())));
-        } catch (IOException e) {
-            if (!hasSnapshot) {
-                throw e;
-            }
-            damaged.add("Cannot tell when the changes of cluster " + cluster + " begin: " + FileErrors.describe(e));
-        }
+    List<Finding> findings() {
+        return Stream.concat(sources.stream().map(Source::candidate), problems.stream())
+                .toList();
     }
 
-    /** Finds the last file with recorded changes that some data of this group lacks. */
-    Optional<ChangeFile> lastChangesAfter(Candidate chosen) {
-        try {
-            return hasBackup() ? backup.orElseThrow().lastChangesAfter(chosen.version()) : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty(); // It is only for a hint. addChanges reports it if the changes are wanted.
-        }
-    }
-
-    private boolean hasBackup() {
-        return backup.isPresent() && storeFailure.isEmpty();
-    }
-
-    private ReplaySources recorded(Moment until) {
-        return new ReplaySources(ports.operator(), workspace, backup.orElseThrow(), until);
-    }
-
-    /** The backup up to a moment; empty if there is none, or if it cannot be listed. */
-    Optional<ReplaySources> backupUpTo(Moment until) {
-        return hasBackup() ? Optional.of(recorded(until)) : Optional.empty();
-    }
-
-    KnownData known() {
-        return new KnownData(
-                sources.stream().map(Source::candidate).toList(), unreadable, unlisted, gaps, firstChanges);
-    }
-
-    /** Tells the operator what cannot be used, such as a database on this node, although it hides no newer data. */
-    List<String> damaged() {
-        return damaged;
-    }
-
-    Optional<IOException> storeFailure() {
-        return storeFailure;
-    }
-
-    /** Finds data by a snapshot's id, an instance's id, or the path of a database. */
+    /** Finds data by an instance's id, or by the path of a database. */
     Optional<Source> find(String name) {
         String path = Path.of(name).toAbsolutePath().normalize().toString();
         // This node's data keeps both of its names when its etcd starts or stops.
@@ -176,19 +80,6 @@ final class DataInventory {
 
     private boolean isOwn(Candidate member) {
         return member.name().equals(seen.self().id().value());
-    }
-
-    private void addSnapshots() {
-        try {
-            if (backup.isPresent()) {
-                sources.addAll(Source.allIn(backup.get()));
-                unreadable.putAll(backup.get().unreadable());
-                unlisted.putAll(backup.get().unlisted());
-            }
-        } catch (IOException e) {
-            storeFailure = Optional.of(e);
-            gaps.add("cannot list the snapshots (" + FileErrors.describe(e) + ")");
-        }
     }
 
     /** Finds the members of the group whose etcd reports its revision, including the member of this node. */
@@ -208,19 +99,14 @@ final class DataInventory {
     }
 
     /** See {@link Database#usersVersion}. Only the database tells it for a snapshot, which is fetched for that. */
-    OptionalLong usersVersion(Candidate of) {
-        if (of.kind() == Kind.RUNNING_MEMBER) {
-            return ports.peers().usersVersion(addressOf(of));
-        }
-        try {
-            return switch (of.kind()) {
-                case OUT_OF_REACH -> OptionalLong.empty();
-                case DATABASE -> usersVersionIn(isOwn(of) ? data.presentDatabase() : Path.of(of.name()));
-                default -> fetchUsersVersion(find(of.name()).orElseThrow());
-            };
-        } catch (IOException | CommandFailed e) {
-            return OptionalLong.empty(); // The plan says so.
-        }
+    OptionalLong usersVersion(Source source) throws IOException, CommandFailed {
+        Candidate of = source.candidate();
+        return switch (of.kind()) {
+            case RUNNING_MEMBER -> ports.peers().usersVersion(addressOf(of));
+            case OUT_OF_REACH -> OptionalLong.empty();
+            case DATABASE -> usersVersionIn(isOwn(of) ? data.presentDatabase() : Path.of(of.name()));
+            default -> fetchUsersVersion(source);
+        };
     }
 
     private OptionalLong fetchUsersVersion(Source source) throws IOException, CommandFailed {
@@ -300,9 +186,9 @@ final class DataInventory {
             }
             return revision > 0;
         } catch (DamagedSnapshot e) {
-            damaged.add("Skipping a database, because " + e.getMessage());
+            problems.add(new Finding.Skipped("Skipping a database, because " + e.getMessage()));
         } catch (IOException e) {
-            gaps.add("cannot examine " + database + " (" + FileErrors.describe(e) + ")");
+            problems.add(new Finding.Unexamined("cannot examine " + database + " (" + FileErrors.describe(e) + ")"));
         }
         return false;
     }

@@ -1,0 +1,251 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupInventory;
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.restore.DataRanking;
+import io.etcdaws.backup.rules.restore.Finding;
+import io.etcdaws.backup.rules.restore.Intent;
+import io.etcdaws.backup.rules.restore.Inventory;
+import io.etcdaws.backup.rules.restore.Refusal;
+import io.etcdaws.backup.rules.restore.ReplayProof;
+import io.etcdaws.backup.rules.restore.UsersChoice;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the data that the {@link Choice} puts first. Whatever it learns on the way, such as how far the changes lead or that a snapshot is
+ * damaged, becomes a finding of the inventory, and the same function chooses again.
+ */
+final class Chooser {
+    /** Makes use of a database that was fetched and checked. */
+    interface Use<T> {
+        T of(Source source, Preparation.Database database) throws IOException, CommandFailed;
+    }
+
+    /**
+     * Where the data is.
+     *
+     * @param otherGroup whose backup it is, unless it is that of this node's group
+     */
+    record Places(Optional<BackupInventory> backup, Optional<String> otherGroup, Optional<NodeData> nodes) {}
+
+    private final RestorePorts ports;
+    private final Workspace workspace;
+    private final Intent intent;
+    private final Places places;
+    /** By name: all data but the snapshots of the catalog. */
+    private final Map<String, Source> sources = new HashMap<>();
+
+    private final Map<String, FetchedChanges> changes = new HashMap<>();
+    private Inventory inventory;
+    private Optional<ExitCode> storeFailure = Optional.empty();
+    private Optional<ExitCode> dataFailure = Optional.empty();
+    private @Nullable Choice choice;
+    private @Nullable UsersChoice chosen;
+
+    /** Takes the inventory. The sources are data that the operator has named. */
+    Chooser(RestorePorts ports, Workspace workspace, Intent intent, Places places, List<Source> named)
+            throws IOException {
+        this.ports = ports;
+        this.workspace = workspace;
+        this.intent = intent;
+        this.places = places;
+        this.inventory = new Inventory(
+                places.backup().map(it -> it.backup().toString()),
+                places.nodes().map(NodeData::seen),
+                List.of());
+        if (places.backup().isPresent()) {
+            readBackup(places.backup().get());
+        }
+        places.nodes().ifPresent(nodes -> {
+            nodes.sources().forEach(it -> sources.put(it.candidate().name(), it));
+            add(nodes.findings());
+        });
+        named.forEach(it -> sources.put(it.candidate().name(), it));
+    }
+
+    private void readBackup(BackupInventory backup) throws IOException {
+        try {
+            inventory = backup.snapshots(inventory.group());
+        } catch (IOException e) {
+            storeFailure = Optional.of(ExitCode.of(e));
+            noteUnexamined("cannot list the snapshots", e);
+            return;
+        }
+        if (!(intent instanceof Intent.Named)) {
+            add(backup.otherClusters(intent.until()));
+        }
+        // Only its description says when a snapshot was taken.
+        if (intent instanceof Intent.Latest
+                || (intent instanceof Intent.AtMoment && intent.until().time().isEmpty())) {
+            recoverNewest(backup.backup());
+        }
+    }
+
+    /** The nodes may have the data. Without them, a store that fails ends the command. */
+    private void noteUnexamined(String what, IOException failure) throws IOException {
+        if (places.nodes().isEmpty()) {
+            throw failure;
+        }
+        add(List.of(new Finding.Unexamined(what + " (" + FileErrors.describe(failure) + ")")));
+    }
+
+    private void recoverNewest(Backup backup) {
+        try {
+            Optional<SnapshotId> id = backup.newestUndescribed();
+            Optional<Snapshot> recovered = id.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(backup.recover(id.get(), workspace.file("undescribed"), workspace.room()));
+            recovered.filter(it -> !it.isSuspect()).ifPresent(snapshot -> {
+                Candidate data = BackupInventory.candidateOf(snapshot, Candidate.Kind.UNDESCRIBED);
+                sources.put(data.name(), Source.stored(data, snapshot, backup.files()));
+                inventory = inventory.withRecovered(data);
+            });
+        } catch (IOException e) {
+            // It still counts as hidden.
+        }
+    }
+
+    void add(List<? extends Finding> findings) {
+        if (!findings.isEmpty()) {
+            inventory = inventory.with(findings);
+            choice = null;
+            chosen = null;
+        }
+    }
+
+    /** The backup; empty if there is none, or if it cannot be listed. */
+    Optional<BackupInventory> backup() {
+        return places.backup().filter(any -> storeFailure.isEmpty());
+    }
+
+    Choice choice() throws IOException {
+        if (choice == null) {
+            DataRanking ranking = new DataRanking(intent, inventory);
+            for (Candidate snapshot : ranking.toContinue()) {
+                readChanges(snapshot, ranking);
+            }
+            choice = Choice.of(intent, inventory);
+        }
+        return choice;
+    }
+
+    private void readChanges(Candidate snapshot, DataRanking ranking) throws IOException {
+        BackupInventory backup = places.backup().orElseThrow();
+        try {
+            if (intent instanceof Intent.Latest
+                    && !ranking.needsChanges(snapshot, backup.backup().lastChangesAfter(snapshot.version()))) {
+                return;
+            }
+            Path directory = Files.createDirectories(workspace.file("changes"));
+            BackupInventory.Continued continued = ports.operator()
+                    .progress("Reading the recorded changes")
+                    .during(() ->
+                            backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory));
+            changes.put(snapshot.name(), continued.changes());
+            add(List.of(continued.finding()));
+        } catch (IOException e) {
+            noteUnexamined("cannot list the recorded changes", e);
+        }
+    }
+
+    /** The data that the command uses. Fails with the refusal if there is one. */
+    Source choose() throws CommandFailed, IOException {
+        Source source = sourceOf(chosen().data());
+        return places.otherGroup()
+                .map(group -> source.as(source.candidate().ofGroup(group)))
+                .orElse(source);
+    }
+
+    private UsersChoice chosen() throws CommandFailed, IOException {
+        Choice now = choice();
+        if (chosen == null) {
+            Optional<Refusal> refusal = now.refusal();
+            if (refusal.isPresent()) {
+                throw new RefusedChoice(exitCodeOf(refusal.get(), now), refusal.get());
+            }
+            chosen = UsersChoice.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
+        }
+        return chosen;
+    }
+
+    private ExitCode exitCodeOf(Refusal refusal, Choice now) {
+        return dataFailure.orElseGet(() -> switch (refusal.cause()) {
+            case NO_SUCH_DATA -> ExitCode.CONFIGURATION;
+            case UNUSABLE -> ExitCode.PEERS_FILE;
+            case LOSS -> storeFailure.filter(any -> now.chosen().isEmpty()).orElse(ExitCode.REFUSED);
+        });
+    }
+
+    private Source sourceOf(Candidate data) throws IOException {
+        Source base = sources.get(data.baseName());
+        if (base == null) {
+            BackupInventory backup = places.backup().orElseThrow();
+            base = Source.stored(data, backup.snapshotOf(data), backup.backup().files());
+        }
+        return data.kind() == Candidate.Kind.CHANGES
+                ? base.continuedTo(data, Objects.requireNonNull(changes.get(data.baseName())))
+                : base;
+    }
+
+    /** See {@link NodeData#usersVersion}. The plan says so if it cannot be read. */
+    private OptionalLong usersVersion(Candidate data) {
+        try {
+            return places.nodes().orElseThrow().usersVersion(sourceOf(data));
+        } catch (IOException | CommandFailed e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Fetches the chosen data, and uses it. If that fails, the next candidate is used if it loses nothing, and is advised otherwise. */
+    <T> T use(Preparation preparation, Use<T> use) throws CommandFailed, IOException {
+        while (true) {
+            Source source = choose();
+            Finding.Flaw.Kind ofDamage = Finding.Flaw.Kind.DAMAGED;
+            try {
+                Preparation.Database database = preparation.database(source, intent.until());
+                ofDamage = Finding.Flaw.Kind.FAILED;
+                if (database.proof() == ReplayProof.OTHER_KEYS) {
+                    dataFailure = Optional.of(ExitCode.PEERS_FILE);
+                    add(List.of(new Finding.OtherKeys(source.candidate().name())));
+                    chosen();
+                }
+                return use.of(source, database);
+            } catch (IOException e) {
+                boolean ofSnapshot = e instanceof DamagedSnapshot || e instanceof Preparation.TooLate;
+                String name = source.candidate().name();
+                dataFailure = dataFailure.or(() -> Optional.of(source.exitCodeOf(e)));
+                add(List.of(
+                        ofSnapshot
+                                ? new Finding.Flaw(chosen().data().baseName(), ofDamage, FileErrors.problem(e))
+                                : new Finding.Flaw(name, Finding.Flaw.Kind.FAILED, FileErrors.problem(e))));
+            }
+        }
+    }
+
+    /** What the chosen data loses, for the plan. The revision of a file is only known after it was read. */
+    List<String> lines(long revision) throws CommandFailed, IOException {
+        UsersChoice data = chosen();
+        return Stream.concat(choice().lines(data.data().at(revision)).stream(), data.warnings().stream())
+                .toList();
+    }
+}

@@ -1,0 +1,239 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupInventory;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.FromStandardInput;
+import io.etcdaws.backup.rules.restore.Intent;
+import io.etcdaws.backup.rules.restore.Loss;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.NodeLosses;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.Terms;
+import io.etcdaws.backup.snapshot.BackupUrl;
+import io.etcdaws.backup.snapshot.LossSearch;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Resolves a request into an {@link Intent}, and into the places in which a {@link Chooser} looks for its data. */
+record Search(RestorePorts ports, Workspace workspace, Restore.Request request) {
+    private static final String DATA = ".db.gz";
+
+    /** In the backup of the group, and on its nodes. */
+    Chooser inGroup(NodeData nodes, Terms terms) throws CommandFailed, IOException {
+        if (!request.call().isLatest()) {
+            return inGroup(nodes, terms, named(nodes));
+        }
+        Observation seen = nodes.seen();
+        Optional<Backup> backup = ports.stores().snapshots(seen).map(Backup::new);
+        Moment until = request.call().until();
+        if (backup.isPresent() && !until.isLatest()) {
+            until = resolve(
+                    backup.get(),
+                    ports.peers().confirmed(seen),
+                    terms.again().acceptingLoss(needsToAcceptSilence(terms, seen)));
+        }
+        Chooser chooser = new Chooser(ports, workspace, Intent.of(until, terms), placesOf(backup, nodes), List.of());
+        chooser.backup()
+                .filter(any -> !seen.clusters().serves())
+                .flatMap(it -> it.backup().absentChanges())
+                .ifPresent(ports.operator()::warn);
+        chooser.add(lostFiles(terms, backup.map(Backup::files)));
+        return chooser;
+    }
+
+    private static boolean needsToAcceptSilence(Terms terms, Observation seen) {
+        return NodeLosses.silentMajority(seen)
+                .filter(it ->
+                        !Terms.unattended(terms.again().acceptingLoss(false)).accept(it.need()))
+                .isPresent();
+    }
+
+    /** For data that is known already. The inventory shows what it replaces. */
+    Chooser inGroup(NodeData nodes, Terms terms, Source data) throws IOException {
+        return new Chooser(
+                ports,
+                workspace,
+                new Intent.Named(data.candidate(), terms),
+                placesOf(ports.stores().snapshots(nodes.seen()).map(Backup::new), nodes),
+                List.of(data));
+    }
+
+    private static Chooser.Places placesOf(Optional<Backup> backup, NodeData nodes) {
+        return new Chooser.Places(backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes));
+    }
+
+    /** In a file, in standard input, or at a URL: of a file, of a group, or of a location that holds one group. */
+    Chooser withoutGroup() throws CommandFailed, IOException {
+        Terms terms = new Terms(request.call(), !request.confirmed(), false);
+        Optional<BackupUrl> url = request.location().map(it -> new BackupUrl(it, ports.stores()::store));
+        Optional<Source> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
+        if (file.isPresent()) {
+            return new Chooser(
+                    ports,
+                    workspace,
+                    new Intent.Named(file.get().candidate(), terms),
+                    new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty()),
+                    List.of(file.get()));
+        }
+        StoredGroup group = url.orElseThrow().group();
+        Backup backup = new Backup(Snapshots.of(group.store(), group.name()));
+        backup.absentChanges().ifPresent(ports.operator()::warn);
+        Moment until = backup.catalog().readable().isEmpty()
+                ? request.call().until()
+                : resolve(backup, Optional.empty(), request.call().acceptingLoss(false));
+        Chooser chooser = new Chooser(
+                ports,
+                workspace,
+                Intent.of(until, terms),
+                new Chooser.Places(
+                        Optional.of(new BackupInventory(backup)), Optional.of(group.name()), Optional.empty()),
+                List.of());
+        chooser.add(lostFiles(terms, Optional.empty()));
+        return chooser;
+    }
+
+    /** The command is advised with the nearest proven revisions if the time has none. */
+    private Moment resolve(Backup backup, Optional<ChangeSource.Confirmed> serving, RestoreCall again)
+            throws IOException, CommandFailed {
+        return backup.resolve(request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
+    }
+
+    /** Older data must not pass for the latest if newer files were deleted, unless the operator agrees. */
+    private List<BackupLoss> lostFiles(Terms terms, Optional<Snapshots> own) {
+        if (!request.wantsLatest() || request.call().asOf().isPresent() || terms.accept(Loss.Need.CONFIRMATION)) {
+            return List.of();
+        }
+        try {
+            return new LossSearch(ports.stores()::store, request.location(), own)
+                    .find().stream().toList();
+        } catch (IOException e) {
+            // Roles of earlier releases may not list versions, and a restore must work with them, too.
+            ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private Optional<Source> fileAt(BackupUrl url) throws IOException, CommandFailed {
+        Optional<SnapshotStore> parent = url.parent();
+        if (parent.isEmpty()) {
+            return Optional.empty();
+        }
+        String last = Objects.requireNonNull(
+                        URI.create("file:///" + url.lastPart()).getPath())
+                .substring(1);
+        for (String name : List.of(last, last + DATA)) {
+            if (parent.get().has(name)) {
+                if (!request.call().until().isLatest()) {
+                    throw new CommandFailed(
+                            ExitCode.CONFIGURATION,
+                            "--at and --revision cannot be used, because " + url.url()
+                                    + " is one snapshot. Name its group instead: the URL without /CLUSTER/TIME");
+                }
+                return Optional.of(Source.file(
+                        url.url().toString(),
+                        ports.machine().now(),
+                        () -> parent.get().open(name)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Finds data by the path of a database, an instance's id, a snapshot's id, or the name of a file. */
+    private Source named(NodeData nodes) throws CommandFailed, IOException {
+        String name = request.call().source();
+        Optional<Source> onNode = nodes.find(name);
+        if (onNode.isPresent()) {
+            return onNode.get();
+        }
+        boolean isFile = Files.exists(Path.of(name));
+        Optional<SnapshotId> id = SnapshotId.parse(name).filter(it -> !isFile);
+        if (id.isPresent()) {
+            return stored(id.get(), nodes.seen());
+        }
+        if (InstanceId.fromName(name).isPresent() && !isFile) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    whyNoDataOn(new InstanceId(name), nodes.seen().group()));
+        }
+        return file();
+    }
+
+    private Problem whyNoDataOn(InstanceId id, Group group) {
+        Fix latest = Fix.of(
+                request.call().verb() + " the newest data that exists",
+                request.call().withData(RestoreCall.LATEST, Moment.LATEST).replacing(false));
+        return group.find(id)
+                .map(instance -> instance.state().terminal()
+                        ? new Problem(id + " is terminated", latest)
+                        : new Problem(
+                                "no etcd with data answers on " + id,
+                                Fix.on(id, "start it there, also if it hangs", ToolCommand.RESTART_ETCD)))
+                .orElse(new Problem(id + " is not an instance of group " + group.name(), latest));
+    }
+
+    /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
+    private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
+        Optional<Snapshots> snapshots = ports.stores().snapshots(seen);
+        Optional<Snapshot> found = snapshots.isEmpty() ? Optional.empty() : new Backup(snapshots.get()).find(id);
+        return found.map(it -> Source.stored(BackupInventory.candidateOf(it), it, snapshots.orElseThrow()))
+                .orElseThrow(() -> new CommandFailed(
+                        ExitCode.CONFIGURATION,
+                        "there is no snapshot " + id,
+                        Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)));
+    }
+
+    private Source file() throws CommandFailed, IOException {
+        String name = request.call().source();
+        if (name.equals("-")) {
+            return Source.file("standard input", ports.machine().now(), ports.operator()::standardInput);
+        }
+        Path file = Path.of(name).toAbsolutePath();
+        requireReadable(file);
+        return Source.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+    }
+
+    private void requireReadable(Path file) throws CommandFailed {
+        if (Files.isDirectory(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    file + " is a directory. Name a snapshot in it, or the file member/snap/db of a data directory."
+                            + " For the snapshot.location of another group, name " + file.toUri());
+        }
+        if (Files.notExists(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "there is no file " + file,
+                    Fix.of("name a file, or list the snapshots", OwnCommand.LIST_SNAPSHOTS));
+        }
+        if (!Files.isReadable(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "user " + System.getProperty("user.name") + " cannot read " + file,
+                    Fix.of(
+                            "if the file exists, let your shell read it",
+                            new FromStandardInput(request.call(), file.toString())));
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Puts the data that an intent may mean in order: the newest cluster first, and in each cluster the highest revision. */
+public final class DataRanking {
+    private final Intent intent;
+    private final Inventory inventory;
+    private final Map<Optional<ClusterId>, Instant> lastSeen;
+    private final Comparator<Candidate> newestFirst;
+    private final List<ClusterId> fitting;
+    private final List<Candidate> all;
+
+    public DataRanking(Intent intent, Inventory inventory) {
+        this.intent = intent;
+        this.inventory = inventory;
+        this.lastSeen = Stream.concat(
+                        inventory.candidates().filter(it -> !isUnused(it)).map(Candidate::version),
+                        inventory.all(Finding.Recorded.class).map(Finding.Recorded::version))
+                .collect(Collectors.toMap(
+                        DataVersion::cluster, DataVersion::at, BinaryOperator.maxBy(Instant::compareTo)));
+        this.newestFirst = Comparator.comparing(this::isUnused).thenComparing(Candidate::version, this::compare);
+        this.fitting = new FittingClusters(inventory, this::compare).of(intent.until());
+        this.all = rank();
+    }
+
+    Intent intent() {
+        return intent;
+    }
+
+    Inventory inventory() {
+        return inventory;
+    }
+
+    /** Usable or not. */
+    List<Candidate> all() {
+        return all;
+    }
+
+    /** The clusters that the moment may mean, the likeliest first. */
+    List<ClusterId> fitting() {
+        return fitting;
+    }
+
+    /** The snapshots that a replay can begin with. The changes lead no further from a later one in this list. */
+    public List<Candidate> snapshots() {
+        return all.stream().filter(Candidate::isBase).filter(this::isUsable).toList();
+    }
+
+    /** The snapshot that the intent means, even if it cannot be used. */
+    public Optional<Candidate> firstSnapshot() {
+        return all.stream().filter(Candidate::isBase).findFirst();
+    }
+
+    /** The snapshot that a drill tests. A later one whose description cannot be read must fail the drill, and not be passed over. */
+    public Optional<SnapshotId> toVerify() {
+        Optional<Candidate> first = firstSnapshot().or(() -> all.stream().findFirst());
+        return inventory
+                .all(Finding.Hidden.class)
+                .filter(hidden -> hidden.isError()
+                        && first.stream().allMatch(it -> hidden.mayBeLaterThan(it.version(), inventory.tag())))
+                .flatMap(it -> it.id().stream())
+                .findFirst()
+                .or(() -> first.flatMap(it -> SnapshotId.parse(it.name())));
+    }
+
+    /** The first trusted snapshot after the moment. Changes before it may have expired, or were never recorded. */
+    public Optional<Candidate> nextSnapshot() {
+        return inventory
+                .all(Candidate.class)
+                .filter(it -> it.isBase() && isUsable(it) && fitting.stream().anyMatch(it.version()::isOf))
+                .filter(it -> !intent.until().includes(it.version()))
+                .min(Comparator.comparingLong(it -> it.version().revision()));
+    }
+
+    /**
+     * For a reader of single keys, in the order in which to try them: the first snapshot, which needs the fewest changes; the next one, which
+     * still has the revision unless etcd had compacted it; and one more before, in case the first is damaged.
+     */
+    public List<Candidate> toReadKeysFrom() {
+        List<Candidate> before = all.stream().filter(Candidate::isBase).toList();
+        return Stream.of(
+                        before.stream().limit(1),
+                        nextSnapshot().stream(),
+                        before.stream().skip(1).limit(1))
+                .flatMap(it -> it)
+                .toList();
+    }
+
+    /**
+     * The snapshots whose changes are still to be read: the best one that has a description, and a better one that has none. If no snapshot of
+     * the best cluster can be used, its changes still show what is lost.
+     */
+    public List<Candidate> toContinue() {
+        boolean standsIn = all.stream().findFirst().flatMap(inventory::flawOf).isPresent();
+        if (!(takesChanges() || standsIn) || fitting.size() > 1 || hasStoreFailed()) {
+            return List.of();
+        }
+        List<Candidate> usable = snapshots();
+        return Stream.of(
+                        firstSnapshot()
+                                .filter(first ->
+                                        takesChanges() && usable.stream().noneMatch(first::isOfSameCluster))
+                                .stream(),
+                        usable.stream().limit(1),
+                        usable.stream()
+                                .filter(it -> it.kind() != Kind.UNDESCRIBED)
+                                .limit(1))
+                .flatMap(it -> it)
+                .distinct()
+                .filter(it -> inventory.continuationOf(it).isEmpty())
+                .toList();
+    }
+
+    /** How far they are read. For data that cannot be used, the changes after an earlier snapshot stand in. */
+    public Moment continuedUntil() {
+        return intent instanceof Intent.Latest || intent instanceof Intent.AtMoment
+                ? intent.until()
+                : Moment.of(all.get(0).version());
+    }
+
+    /** For the latest data: whether the changes up to their last file may be better than all that runs or lies on a disk. */
+    public boolean needsChanges(Candidate snapshot, Optional<ChangeFile> last) {
+        Candidate replayed = last.map(it -> snapshot.withChanges(it.last(), Optional.empty()))
+                .orElse(snapshot);
+        return all.stream()
+                .filter(it -> isUsable(it) && takes(it))
+                .limit(1)
+                .allMatch(best -> best.isStored() || isNewer(replayed, best));
+    }
+
+    boolean takesChanges() {
+        return intent instanceof Intent.Latest
+                || (intent instanceof Intent.AtMoment && intent.until().exact());
+    }
+
+    /** Whether the command may use this data. Other data is only advised. */
+    boolean takes(Candidate data) {
+        if (intent instanceof Intent.Named named) {
+            return data.name().equals(named.data().name()) && data.kind() != Kind.OUT_OF_REACH;
+        }
+        return switch (data.kind()) {
+            case SNAPSHOT, BEFORE_RESTORE, UNDESCRIBED -> true;
+            case CHANGES -> takesChanges();
+            case DATABASE, RUNNING_MEMBER -> intent instanceof Intent.Latest;
+            case SUSPECT, OUT_OF_REACH, GIVEN -> false;
+        };
+    }
+
+    /** After a failure in the store or in a replay, any other replay would be advised with the command that has just failed. */
+    boolean isUsable(Candidate data) {
+        return inventory.flawOf(data).isEmpty() && !(data.kind() == Kind.CHANGES && hasStoreFailed());
+    }
+
+    private boolean hasStoreFailed() {
+        return inventory
+                .all(Finding.Flaw.class)
+                .filter(flaw -> flaw.kind() == Finding.Flaw.Kind.FAILED)
+                .anyMatch(flaw -> inventory
+                        .candidates()
+                        .anyMatch(it -> it.isStored() && it.name().equals(flaw.name())));
+    }
+
+    boolean isNewer(Candidate one, Candidate other) {
+        return one.isOfSameCluster(other)
+                ? one.version().revision() > other.version().revision()
+                : newestFirst.compare(one, other) < 0;
+    }
+
+    private List<Candidate> rank() {
+        List<Candidate> sorted = inventory
+                .candidates()
+                .filter(it -> counts(inventory.baseOf(it)) && intent.until().includes(it))
+                .filter(it -> fitting.stream().limit(1).allMatch(it.version()::isOf))
+                .sorted(newestFirst.thenComparingInt(this::preference))
+                .toList();
+        Optional<Candidate> meant = intent instanceof Intent.Named named
+                ? Optional.of(named.data())
+                : sorted.stream()
+                        .filter(it -> intent instanceof Intent.LastSnapshot && it.kind() == Kind.SNAPSHOT)
+                        .findFirst();
+        if (meant.isEmpty()) {
+            return sorted;
+        }
+        Candidate first = meant.get();
+        Stream<Candidate> standIns =
+                sorted.stream().filter(it -> !it.equals(first) && it.isOfSameCluster(first) && !isNewer(it, first));
+        return Stream.concat(Stream.of(first), standIns).toList();
+    }
+
+    private boolean counts(Candidate data) {
+        return switch (data.kind()) {
+            case SNAPSHOT, SUSPECT, CHANGES, UNDESCRIBED -> true;
+            case BEFORE_RESTORE -> intent instanceof Intent.Latest ? hasSurvived(data) : takesChanges();
+            // The data of a cluster that serves has changed by the time that advice is run.
+            case DATABASE, RUNNING_MEMBER, OUT_OF_REACH -> !intent.terms().goesBack();
+            case GIVEN -> false;
+        };
+    }
+
+    /** The state before a restore is the latest again only if that restore was cancelled, or if its node is gone before it has finished. */
+    private boolean hasSurvived(Candidate data) {
+        return inventory.group().stream()
+                .anyMatch(seen -> seen.tag().stream()
+                        .anyMatch(tag ->
+                                data.version().cluster().filter(tag::names).isPresent()
+                                        || tag.restore()
+                                                .filter(it -> !intent.terms().giveUpUnreadNodes()
+                                                        && !seen.group().mayReturn(it.on()))
+                                                .isPresent()));
+    }
+
+    /** Among data with the same revision, the lowest number wins. */
+    private int preference(Candidate data) {
+        return switch (inventory.baseOf(data).kind()) {
+            case SNAPSHOT, BEFORE_RESTORE, CHANGES, GIVEN -> data.kind() == Kind.CHANGES ? 1 : 0;
+            case DATABASE, RUNNING_MEMBER -> 2;
+            case OUT_OF_REACH -> 3;
+            case UNDESCRIBED -> 4;
+            case SUSPECT -> 5;
+        };
+    }
+
+    /** The tag orders the clusters that it knows, and the time of their last data orders the others. */
+    private int compare(DataVersion one, DataVersion other) {
+        return Comparator.<DataVersion>comparingInt(it -> it.successorsIn(inventory.tag()))
+                .thenComparing(this::lastSeen, Comparator.reverseOrder())
+                .thenComparing(it -> it.cluster().toString())
+                .thenComparing(DataVersion::revision, Comparator.reverseOrder())
+                .compare(one, other);
+    }
+
+    private Instant lastSeen(DataVersion data) {
+        return data.cluster().isEmpty() ? data.at() : lastSeen.getOrDefault(data.cluster(), data.at());
+    }
+
+    /** In a group without a tag, a new node can begin a cluster that never gets a write. Its files are recent, but it has replaced nothing. */
+    private boolean isUnused(Candidate data) {
+        return !data.isStored()
+                && !data.version().isKnownTo(inventory.tag())
+                && data.version().revision() <= 1;
+    }
+}

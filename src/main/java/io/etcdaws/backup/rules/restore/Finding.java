@@ -1,0 +1,94 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** One entry of an {@link Inventory}. */
+public sealed interface Finding
+        permits Candidate,
+                BackupLoss,
+                Finding.Continuation,
+                Finding.Flaw,
+                Finding.OtherKeys,
+                Finding.Hidden,
+                Finding.Unexamined,
+                Finding.Skipped,
+                Finding.Recorded,
+                Finding.Outsider {
+
+    /**
+     * How far the recorded changes lead from a snapshot.
+     *
+     * @param revision that of the snapshot if no change follows it
+     * @param stop why they end there, although later changes were made
+     * @param losesRecorded whether those later changes were recorded, so that they may still be found or repaired
+     * @param suspect the marks on these revisions
+     */
+    record Continuation(
+            Candidate snapshot,
+            long revision,
+            Optional<Instant> at,
+            Optional<String> stop,
+            boolean losesRecorded,
+            List<ChangeFile> suspect)
+            implements Finding {
+        /** The snapshot with all of the changes, and with those before the first suspect one. */
+        Stream<Candidate> replays() {
+            return Stream.concat(
+                            Stream.of(snapshot.withChanges(revision, at)),
+                            suspect.stream().limit(1).map(it -> snapshot.withChanges(it.first() - 1, Optional.empty())))
+                    .filter(it -> it.version().revision() > snapshot.version().revision());
+        }
+    }
+
+    /** The candidate of this name cannot be used. If it is a snapshot, neither can a replay that begins with it. */
+    record Flaw(String name, Kind kind, Problem why) implements Finding {
+        public enum Kind {
+            /** A snapshot has only its description. In a copy of a backup, the data can arrive hours later. */
+            MISSING,
+            /** Other data with the same revision can stand in. */
+            DAMAGED,
+            /** The cause may be this machine or the store, so no other data is tried. */
+            FAILED
+        }
+    }
+
+    /** The replay of this name contradicts its recorded hash. */
+    record OtherKeys(String name) implements Finding {}
+
+    /**
+     * A snapshot of which only the name is known, or all snapshots of a cluster that cannot be listed.
+     *
+     * @param why continues "etcd-aws"
+     * @param isError whether a file is there, but cannot be read
+     * @param dataUrl of the snapshot's data file, if it has one
+     */
+    record Hidden(ClusterId cluster, Optional<SnapshotId> id, String why, boolean isError, Optional<String> dataUrl)
+            implements Finding {
+        boolean mayBeLaterThan(DataVersion data, Optional<ClusterTag> tag) {
+            return id.map(it -> data.mayBeOlderThan(it, tag)).orElseGet(() -> data.mayBeOlderThan(cluster, tag));
+        }
+    }
+
+    /** A place that may have any data, such as a bucket that does not answer. The reason continues "etcd-aws". */
+    record Unexamined(String why) implements Finding {}
+
+    /** Something that cannot be used, but hides no newer data. */
+    record Skipped(String why) implements Finding {}
+
+    /** A state that the recorded changes show a cluster to have had. */
+    record Recorded(DataVersion version) implements Finding {}
+
+    /** A member that AWS does not list in the group, with the revision that it reports. */
+    record Outsider(ClusterId cluster, Address address, OptionalLong revision) implements Finding {}
+}

@@ -1,0 +1,89 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the clusters that a moment may mean. Each cluster counts its own revisions, and a snapshot does not say how long its cluster served. */
+record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst) {
+    /** The likeliest first; empty for the latest data, and for a revision that no cluster can have had. */
+    List<ClusterId> of(Moment moment) {
+        if (moment.leavesClusterOpen()) {
+            return withRevision(moment.revision().orElseThrow());
+        }
+        Stream<ClusterId> successors = moment.exact() ? Stream.empty() : mayHaveServedAt(moment);
+        return Stream.concat(moment.cluster().stream(), successors).distinct().toList();
+    }
+
+    /** The newest cluster that began below the revision may have reached it unrecorded. An older one counts if it is known to have. */
+    private List<ClusterId> withRevision(long revision) {
+        List<DataVersion> known = versions().sorted(newestFirst).toList();
+        List<ClusterId> begun = known.stream()
+                .filter(it -> it.revision() <= revision || !RestoredRevision.isRaised(it.revision()))
+                .flatMap(it -> it.cluster().stream())
+                .distinct()
+                .toList();
+        Stream<ClusterId> reached = begun.stream()
+                .filter(cluster -> cluster.equals(begun.get(0))
+                        || known.stream().anyMatch(it -> it.isOf(cluster) && it.revision() >= revision));
+        Stream<ClusterId> unknown = inventory
+                .all(Finding.Hidden.class)
+                .filter(hidden -> known.stream().noneMatch(it -> it.isOf(hidden.cluster())))
+                .filter(hidden -> known.stream()
+                        .filter(it -> begun.stream().limit(1).anyMatch(it::isOf))
+                        .limit(1)
+                        .anyMatch(it -> hidden.mayBeLaterThan(it, inventory.tag())))
+                .map(Finding.Hidden::cluster);
+        return Stream.concat(reached, unknown).distinct().toList();
+    }
+
+    /** For a time that only stands for the last snapshot before it: the clusters that may have followed that snapshot by then. */
+    private Stream<ClusterId> mayHaveServedAt(Moment moment) {
+        ClusterId cluster = moment.cluster().orElseThrow();
+        Instant time = moment.time().orElseThrow();
+        DataVersion last = snapshots()
+                .filter(it -> it.isOf(cluster))
+                .max(Comparator.comparing(DataVersion::at))
+                .orElseThrow();
+        if (!last.at().isBefore(time)) {
+            return Stream.empty();
+        }
+        Optional<ClusterTag> tag = inventory.tag();
+        Stream<DataVersion> saved = snapshots().filter(it -> it.at().isAfter(last.at()));
+        // The clock of a recorder may be behind, so only the tag shows that its cluster was earlier.
+        Stream<DataVersion> onlyRecorded = inventory
+                .all(Finding.Recorded.class)
+                .map(Finding.Recorded::version)
+                .filter(it ->
+                        snapshots().noneMatch(snapshot -> snapshot.cluster().equals(it.cluster())))
+                .filter(it -> !it.isKnownTo(tag) || it.isNewerThan(last, tag));
+        Stream<ClusterId> hidden = inventory
+                .all(Finding.Hidden.class)
+                .filter(it -> it.mayBeLaterThan(last, tag))
+                .map(Finding.Hidden::cluster);
+        Stream<ClusterId> tagged = tag.filter(it -> it.hasId() && !it.forming()).stream()
+                .map(it -> ClusterId.parseHex(it.cluster()))
+                .filter(it -> snapshots().noneMatch(snapshot -> snapshot.isOf(it)));
+        return Stream.of(Stream.concat(saved, onlyRecorded).flatMap(it -> it.cluster().stream()), hidden, tagged)
+                .flatMap(it -> it);
+    }
+
+    private Stream<DataVersion> snapshots() {
+        return inventory.all(Candidate.class).filter(Candidate::isStored).map(Candidate::version);
+    }
+
+    /** A node's data that has never had a write is no sign of a cluster that somebody could mean. */
+    private Stream<DataVersion> versions() {
+        return Stream.concat(
+                inventory
+                        .candidates()
+                        .filter(it -> it.isStored() || it.version().revision() > 1)
+                        .map(Candidate::version),
+                inventory.all(Finding.Recorded.class).map(Finding.Recorded::version));
+    }
+}

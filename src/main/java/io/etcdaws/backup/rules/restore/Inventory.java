@@ -1,0 +1,111 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * All that is known about the data of a group: what exists, and what could not be read.
+ *
+ * @param location the URL of the backup; empty if there is none
+ * @param group empty for a backup that is read elsewhere
+ * @param findings of equal candidates, the first is preferred
+ */
+public record Inventory(Optional<String> location, Optional<Observation> group, List<Finding> findings) {
+    public Inventory {
+        findings = List.copyOf(findings);
+    }
+
+    public Inventory with(Finding more) {
+        return with(List.of(more));
+    }
+
+    public Inventory with(List<? extends Finding> more) {
+        return new Inventory(
+                location, group, Stream.concat(findings.stream(), more.stream()).toList());
+    }
+
+    /** With a snapshot whose description was made from its data. */
+    public Inventory withRecovered(Candidate snapshot) {
+        Predicate<Finding> isItsName = finding -> finding instanceof Finding.Hidden it
+                && it.id().map(SnapshotId::toString).equals(Optional.of(snapshot.name()));
+        return new Inventory(
+                        location,
+                        group,
+                        findings.stream().filter(isItsName.negate()).toList())
+                .with(snapshot);
+    }
+
+    public <T extends Finding> Stream<T> all(Class<T> kind) {
+        return findings.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    Optional<ClusterTag> tag() {
+        return group.flatMap(Observation::tag);
+    }
+
+    /** All data that was found, and the replays that are known to be possible. */
+    Stream<Candidate> candidates() {
+        return Stream.concat(
+                all(Candidate.class), all(Finding.Continuation.class).flatMap(Finding.Continuation::replays));
+    }
+
+    /** Why some data cannot be used. */
+    Optional<Finding.Flaw> flawOf(Candidate data) {
+        return all(Finding.Flaw.class)
+                .filter(it -> it.name().equals(data.name()) || it.name().equals(data.baseName()))
+                .findFirst();
+    }
+
+    /** The changes after a snapshot, or those of a replay. */
+    Optional<Finding.Continuation> continuationOf(Candidate data) {
+        return all(Finding.Continuation.class)
+                .filter(it -> it.snapshot().name().equals(data.baseName()))
+                .findFirst();
+    }
+
+    /** The snapshot that a replay begins with; any other data is its own base. */
+    Candidate baseOf(Candidate data) {
+        return continuationOf(data).map(Finding.Continuation::snapshot).orElse(data);
+    }
+
+    /** The first reason why data may exist that is not among the candidates. It continues "etcd-aws". */
+    Optional<String> whyIncomplete() {
+        return Stream.concat(
+                        all(Finding.Unexamined.class).map(Finding.Unexamined::why),
+                        all(Finding.Hidden.class).map(Finding.Hidden::why))
+                .findFirst();
+    }
+
+    public long highestRevision() {
+        return candidates().mapToLong(it -> it.version().revision()).max().orElse(0);
+    }
+
+    /** The data that has the latest member lists of a cluster: its newest snapshot, and all that runs. */
+    public List<Candidate> listing(ClusterId cluster) {
+        List<Candidate> same =
+                all(Candidate.class).filter(it -> it.version().isOf(cluster)).toList();
+        Optional<Candidate> snapshot = same.stream()
+                .filter(Candidate::isStored)
+                .max(Comparator.comparingLong(it -> it.version().revision()));
+        return Stream.concat(snapshot.stream(), same.stream().filter(Candidate::isOnNode))
+                .toList();
+    }
+
+    /** The cluster of the group's data that came last. */
+    public Optional<ClusterId> newestCluster() {
+        return DataVersion.newestCluster(
+                candidates()
+                        .filter(it -> it.kind() != Candidate.Kind.GIVEN)
+                        .map(Candidate::version)
+                        .toList(),
+                tag());
+    }
+}

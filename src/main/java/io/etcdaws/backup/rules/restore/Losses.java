@@ -1,0 +1,299 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.backup.rules.restore.Loss.Need;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Says what a candidate would lose, and what a command needs to go on nevertheless. {@link NodeLosses} adds what the nodes would lose. */
+final class Losses {
+    private final DataRanking ranking;
+    private final Intent intent;
+    private final Inventory inventory;
+    private final List<Candidate> flawed;
+    private final Optional<Candidate> latestStored;
+
+    Losses(DataRanking ranking) {
+        this.ranking = ranking;
+        this.intent = ranking.intent();
+        this.inventory = ranking.inventory();
+        this.flawed = ranking.all().stream()
+                .filter(it -> inventory.flawOf(it).isPresent())
+                .toList();
+        DataRanking latest =
+                intent instanceof Intent.Latest ? ranking : new DataRanking(Intent.plainLatest(), inventory);
+        this.latestStored = latest.all().stream()
+                .filter(it -> it.isStored() && latest.takes(it) && latest.isUsable(it))
+                .findFirst();
+    }
+
+    List<Loss> of(Candidate data) {
+        return Stream.of(
+                        inventory.group().stream().flatMap(seen -> new NodeLosses(ranking, seen).of(data)),
+                        unusable(data),
+                        inventory.all(Finding.Hidden.class).map(it -> hidden(it, data)),
+                        unexamined(),
+                        laterCluster(data).stream(),
+                        doubts(data),
+                        laterSuspect(data).stream(),
+                        ranking.takesChanges() ? changes(data) : Stream.<Loss>empty(),
+                        lostFiles(data),
+                        intent.terms().isExport() ? Stream.<Loss>empty() : replaced(data))
+                .flatMap(it -> it)
+                .distinct()
+                .toList();
+    }
+
+    /** Whoever wants the latest data must accept each loss. Whoever wants older data is only told. */
+    static Need unlessDeliberate(Intent intent, Need need) {
+        return intent instanceof Intent.Latest ? need : Need.NOTHING;
+    }
+
+    private boolean isElsewhere() {
+        return inventory.group().isEmpty();
+    }
+
+    /** Data that cannot be used costs only its users and roles if other data leads as far. */
+    private Stream<Loss> unusable(Candidate data) {
+        Candidate base = inventory.baseOf(data);
+        Map<Finding.Flaw, Loss> losses = new LinkedHashMap<>();
+        for (Candidate other : flawed) {
+            Finding.Flaw flaw = inventory.flawOf(other).orElseThrow();
+            if (flaw.kind() == Finding.Flaw.Kind.FAILED || ranking.isNewer(other, data)) {
+                losses.putIfAbsent(flaw, lossOf(flaw));
+            } else if (base.isBase()
+                    && other.version().at().isAfter(base.version().at())) {
+                losses.putIfAbsent(flaw, earlierSnapshot(flaw.why().text()));
+            }
+        }
+        Stream<Loss> undescribed = ranking.all().stream()
+                .filter(it -> it.kind() == Kind.UNDESCRIBED && base.isBase() && !it.equals(base))
+                .map(it -> earlierSnapshot("snapshot " + it.name() + " has no description"));
+        return Stream.concat(losses.values().stream(), undescribed);
+    }
+
+    Loss lossOf(Finding.Flaw flaw) {
+        boolean mayArrive = flaw.kind() == Finding.Flaw.Kind.MISSING && isElsewhere();
+        return new Loss(
+                mayArrive ? Need.ACCEPTED_LOSS : Need.USABLE_DATA,
+                flaw.why().text(),
+                flaw.why().fix());
+    }
+
+    private static Loss earlierSnapshot(String why) {
+        return Loss.note("beginning with an earlier snapshot and its users and roles, because " + why);
+    }
+
+    private Loss hidden(Finding.Hidden hidden, Candidate data) {
+        if (!mayBeWanted(hidden, data)) {
+            String what = hidden.id().isPresent() ? "a snapshot" : "the snapshots of cluster " + hidden.cluster();
+            return Loss.note("skipping " + what + ", because etcd-aws " + hidden.why());
+        }
+        // Elsewhere, the option stands for files that are late. A file that is there but cannot be read is not late.
+        boolean isFinal = isElsewhere()
+                && hidden.isError()
+                && (intent.until().revision().isEmpty() || intent.until().time().isPresent());
+        return new Loss(
+                isFinal ? Need.OTHER_DATA : Need.ACCEPTED_LOSS,
+                hidden.id()
+                                .map(id -> "snapshot " + id + " may be the latest")
+                                .orElse("cluster " + hidden.cluster() + " may have the latest snapshot")
+                        + ", but etcd-aws " + hidden.why(),
+                toTry(hidden));
+    }
+
+    Fix toTry(Finding.Hidden hidden) {
+        return hidden.dataUrl()
+                .map(url -> Fix.of(
+                        "try the data file of that snapshot",
+                        intent.terms().again(inventory.group()).withData(url, Moment.LATEST)))
+                .orElse(Fix.NONE);
+    }
+
+    private boolean mayBeWanted(Finding.Hidden hidden, Candidate data) {
+        Moment until = intent.until();
+        boolean isInMoment = until.time()
+                .map(time -> hidden.id().filter(id -> id.at().isAfter(time)).isEmpty())
+                .orElseGet(() -> until.cluster().stream().allMatch(hidden.cluster()::equals));
+        return !(intent instanceof Intent.Named)
+                && isInMoment
+                && hidden.mayBeLaterThan(data.version(), inventory.tag());
+    }
+
+    private Stream<Loss> unexamined() {
+        Need need =
+                intent.until().leavesClusterOpen() ? Need.ACCEPTED_LOSS : unlessDeliberate(intent, Need.ACCEPTED_LOSS);
+        return Stream.concat(
+                inventory
+                        .all(Finding.Unexamined.class)
+                        .map(it -> new Loss(need, "newer data may exist, because etcd-aws " + it.why())),
+                inventory.all(Finding.Skipped.class).map(it -> Loss.note(it.why())));
+    }
+
+    /** A cluster that came after the data, and whose snapshots are not in the store. One that cannot be listed is reported as such. */
+    private Optional<Loss> laterCluster(Candidate data) {
+        if (intent instanceof Intent.Named
+                || data.version().cluster().isEmpty()
+                || inventory.all(Finding.Hidden.class).anyMatch(it -> mayBeWanted(it, data))) {
+            return Optional.empty();
+        }
+        return laterRecording(data.version()).or(() -> laterTag(data.version()));
+    }
+
+    private Optional<Loss> laterRecording(DataVersion data) {
+        return inventory
+                .all(Finding.Recorded.class)
+                .map(Finding.Recorded::version)
+                .filter(it -> !it.cluster().equals(data.cluster()) && it.isNewerThan(data, inventory.tag()))
+                .filter(intent.until()::includes)
+                .flatMap(it -> it.cluster().stream())
+                .filter(later -> storedOf(later).noneMatch(it -> it.kind() == Kind.SNAPSHOT))
+                .findFirst()
+                .map(later -> earlierCluster(
+                        true,
+                        "the store has changes of the later cluster " + later + ", but no snapshot that they follow"));
+    }
+
+    /**
+     * The cluster of an interrupted restore has not served, and one that is forming may have. The tag does not say whether its cluster came
+     * after one of an earlier group of this name. Its list of replaced clusters also has some that never existed.
+     */
+    private Optional<Loss> laterTag(DataVersion data) {
+        return inventory
+                .tag()
+                .filter(it -> it.restore().isEmpty() && it.hasId())
+                .filter(it -> data.cluster().filter(it::names).isEmpty())
+                .filter(it ->
+                        storedOf(ClusterId.parseHex(it.cluster())).findAny().isEmpty())
+                .map(it -> earlierCluster(
+                        !it.forming() && data.isKnownTo(inventory.tag()),
+                        "the group's tag names the later cluster " + it.cluster()
+                                + ", but no snapshot of it was found"));
+    }
+
+    private Stream<Candidate> storedOf(ClusterId cluster) {
+        return inventory
+                .all(Candidate.class)
+                .filter(it -> it.isStored() && it.version().isOf(cluster));
+    }
+
+    private Loss earlierCluster(boolean hasServed, String why) {
+        Need need = hasServed ? unlessDeliberate(intent, Need.ACCEPTED_LOSS) : Need.NOTHING;
+        return new Loss(
+                need,
+                "this is the data of an earlier cluster: " + why,
+                need == Need.NOTHING
+                        ? Fix.NONE
+                        : Fix.of("check snapshot.location, and put that cluster's snapshots back"));
+    }
+
+    /** What speaks against the data itself. */
+    private Stream<Loss> doubts(Candidate data) {
+        List<Loss> doubts = new ArrayList<>();
+        intent.until().warning().map(Loss::note).ifPresent(doubts::add);
+        if (data.kind() == Kind.SUSPECT) {
+            doubts.add(Loss.note("this snapshot is suspect, because " + Provenance.WHY_SUSPECT));
+        }
+        if (inventory.baseOf(data).kind() == Kind.UNDESCRIBED) {
+            doubts.add(new Loss(
+                    Need.ACCEPTED_LOSS,
+                    "the newest data may be suspect, because etcd-aws finds no description of snapshot "
+                            + data.baseName()));
+        }
+        if (inventory.all(Finding.OtherKeys.class).anyMatch(it -> it.name().equals(data.name()))) {
+            // The snapshot alone is no better: if it is right, the hash is wrong, and otherwise both are.
+            doubts.add(
+                    new Loss(
+                            Need.ACCEPTED_LOSS,
+                            "after the replay, the keys differ from the recorded hash. The snapshot, or the member that recorded, had wrong data"));
+        }
+        return doubts.stream();
+    }
+
+    private Optional<Loss> laterSuspect(Candidate data) {
+        return inventory
+                .all(Candidate.class)
+                .filter(it -> it.kind() == Kind.SUSPECT && intent.until().includes(it) && ranking.isNewer(it, data))
+                .max(Comparator.comparingLong(it -> it.version().revision()))
+                .map(it -> new Loss(
+                        isElsewhere() ? Need.ACCEPTED_LOSS : unlessDeliberate(intent, Need.ACCEPTED_LOSS),
+                        "the later snapshot " + it + " is suspect, because " + Provenance.WHY_SUSPECT
+                                + ". It is only used if you name it"));
+    }
+
+    /** Where the recorded changes end too early, and which of them are suspect. */
+    private Stream<Loss> changes(Candidate data) {
+        Optional<Finding.Continuation> changes = inventory
+                .continuationOf(data)
+                .or(() -> ranking.snapshots().stream()
+                        .flatMap(it -> inventory.continuationOf(it).stream())
+                        .findFirst());
+        Optional<String> stop = changes.flatMap(Finding.Continuation::stop);
+        Stream<Loss> suspect = suspectIn(data).stream()
+                .map(mark -> new Loss(
+                        Need.CONFIRMATION,
+                        Provenance.describeSuspect(mark),
+                        Fix.of("to replay them nevertheless, add " + RestoreCall.ACCEPT_LOSS)));
+        Optional<Loss> end = Optional.empty();
+        if (intent.until().isBeyond(data.version().revision())) {
+            String why = stop.or(() -> inventory
+                            .whyIncomplete()
+                            .filter(any -> changes.isEmpty())
+                            .map(it -> "etcd-aws " + it))
+                    .orElse("no later change is recorded");
+            end = Optional.of(new Loss(
+                    Need.OTHER_DATA,
+                    "revision " + intent.until().revision().orElseThrow() + " cannot be restored, because " + why));
+        } else if (stop.isPresent() && intent instanceof Intent.Latest) {
+            end = changes.map(it -> new Loss(
+                    it.losesRecorded() ? Need.CONFIRMATION : Need.NOTHING,
+                    "the recorded changes end at revision " + it.revision() + ", because " + stop.get()));
+        }
+        return Stream.concat(end.stream(), suspect);
+    }
+
+    /** The marks on the revisions that a replay adds. */
+    List<ChangeFile> suspectIn(Candidate data) {
+        return inventory.continuationOf(data).filter(any -> data.kind() == Kind.CHANGES).stream()
+                .flatMap(it -> it.suspect().stream())
+                .filter(mark -> mark.first() <= data.version().revision())
+                .toList();
+    }
+
+    private Stream<Loss> lostFiles(Candidate data) {
+        return inventory
+                .all(BackupLoss.class)
+                .filter(it -> it.isBeyond(data.version())
+                        && !(intent instanceof Intent.AtMoment || intent instanceof Intent.Named))
+                .map(it -> new Loss(Need.CONFIRMATION, "the newest files of the backup are lost"));
+    }
+
+    /** The newer data that the restored cluster replaces: all that runs or lies on a disk, and the latest in the store. */
+    private Stream<Loss> replaced(Candidate data) {
+        if (isElsewhere()) {
+            return Stream.empty();
+        }
+        // Revisions cannot be compared with those of a file.
+        String lost = data.version().cluster().isPresent()
+                ? "later changes that will be lost: "
+                : "data that will be replaced: ";
+        List<Loss> newer = Stream.concat(
+                        inventory.all(Candidate.class).filter(Candidate::isOnNode), latestStored.stream())
+                .filter(it -> ranking.isNewer(it, data))
+                .map(it -> Loss.note(lost + it))
+                .toList();
+        return newer.isEmpty() && intent.terms().goesBack()
+                ? Stream.of(Loss.note("the cluster serves. Whatever it has that is not in this data will be lost"))
+                : newer.stream();
+    }
+}

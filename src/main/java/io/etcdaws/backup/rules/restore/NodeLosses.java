@@ -1,0 +1,167 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.backup.rules.restore.Loss.Need;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says which data of the nodes a candidate may lose, because this node cannot read or fetch it. */
+public record NodeLosses(DataRanking ranking, Observation seen) {
+    /** Why most nodes must answer first. Without {@code --replace}, a restore that goes on still ends if their cluster serves. */
+    public static Optional<Loss> silentMajority(Observation seen) {
+        return Restoring.whyMostAreUnclear(seen)
+                .map(why -> new Loss(
+                        Need.SILENT_MAJORITY,
+                        why,
+                        Fix.of("if they are starting, wait. If etcd hangs there, restart it", ToolCommand.RESTART_ETCD)
+                                .then("otherwise check the network between them and this node")
+                                .then(NodeFault.LAST_RESORT)));
+    }
+
+    static boolean hasCorruptMember(Observation seen) {
+        return seen.peers(PeerState.Serving.class)
+                .anyMatch(member -> member.database().corrupt());
+    }
+
+    Stream<Loss> of(Candidate data) {
+        return Stream.of(
+                        silentMajority(seen).stream(),
+                        outOfReach(data),
+                        unread(data),
+                        outside(ranking.intent(), ranking.inventory().all(Finding.Outsider.class), data),
+                        corrupt(data))
+                .flatMap(it -> it)
+                .filter(it -> !ranking.intent().terms().isExport()
+                        || (it.need() != Need.NOTHING && it.need() != Need.SILENT_MAJORITY));
+    }
+
+    private boolean wantsLatest() {
+        return ranking.intent() instanceof Intent.Latest;
+    }
+
+    private Stream<Loss> outOfReach(Candidate data) {
+        return ranking.all().stream()
+                .filter(it -> wantsLatest() && it.kind() == Kind.OUT_OF_REACH && ranking.isNewer(it, data))
+                .limit(1)
+                .map(it -> new Loss(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
+    }
+
+    private Stream<Loss> unread(Candidate data) {
+        List<Instance> unread = unreadInstances(data);
+        if (unread.isEmpty()) {
+            return Stream.empty();
+        }
+        List<Instance> unfenced = unfenced(data);
+        String text = "cannot read the revision of the data on "
+                + unread.stream().map(it -> it.id().value()).collect(Collectors.joining(", "))
+                + ", which may have later changes";
+        if (unfenced.isEmpty() || !wantsLatest()) {
+            return Stream.of(Loss.note(text));
+        }
+        boolean allHang = unfenced.stream()
+                .allMatch(it -> seen.etcdOn(it).filter(PeerState::isQuiet).isEmpty());
+        // The loss of a silent majority has the steps for them already.
+        Fix remedy = allHang && silentMajority(seen).isPresent()
+                ? Fix.NONE
+                : NodeFault.toBringBack(unfenced, seen)
+                        .then(NodeFault.LAST_RESORT)
+                        .then("then run this command again");
+        return Stream.of(new Loss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
+    }
+
+    /** A member of its cluster that was detached, or that is missing from an answer of AWS. */
+    static Stream<Loss> outside(Intent intent, Stream<Finding.Outsider> members, Candidate data) {
+        return members.filter(
+                        it -> intent instanceof Intent.Latest && data.version().isOf(it.cluster()))
+                .filter(it ->
+                        it.revision().orElse(Long.MAX_VALUE) > data.version().revision())
+                .map(it -> new Loss(
+                        Need.ACCEPTED_LOSS,
+                        (it.revision().isPresent()
+                                        ? "newer data exists at " + it.address() + " (revision "
+                                                + it.revision().getAsLong() + ")"
+                                        : "newer data may exist at " + it.address()
+                                                + ", where a member reports no revision")
+                                + ", but AWS lists no such instance in the group",
+                        Fix.of(
+                                "if it is in the group, run this command again. If not, restore a snapshot of that member,"
+                                        + " or terminate it if its data is lost")));
+    }
+
+    private Stream<Loss> corrupt(Candidate data) {
+        return data.kind() == Kind.DATABASE && hasCorruptMember(seen)
+                ? Stream.of(new Loss(
+                        Need.NOTHING,
+                        "etcd has the alarm CORRUPT, so this may be the corrupt copy",
+                        Fix.of("to go back to the latest snapshot instead, run", toLastSnapshot())))
+                : Stream.empty();
+    }
+
+    private RestoreCall toLastSnapshot() {
+        String snapshot = new DataRanking(
+                        new Intent.LastSnapshot(ranking.intent().terms()), ranking.inventory())
+                .firstSnapshot()
+                .map(Candidate::name)
+                .orElse(RestoreCall.LATEST);
+        return RestoreCall.of(snapshot).replacing(true);
+    }
+
+    /** Nodes that have given up their data for an earlier restore cannot start it any more. */
+    List<Instance> unfenced(Candidate data) {
+        List<InstanceId> fenced = seen.tag()
+                .flatMap(ClusterTag::restore)
+                .map(ClusterTag.PendingRestore::fenced)
+                .orElse(List.of());
+        return unreadInstances(data).stream()
+                .filter(instance -> !fenced.contains(instance.id()))
+                .toList();
+    }
+
+    /**
+     * The other instances that may have data, and do not say which. One whose etcd does not run counts as new and empty if no known member
+     * list of the data's cluster can mean it.
+     */
+    private List<Instance> unreadInstances(Candidate data) {
+        Inventory inventory = ranking.inventory();
+        List<Candidate.KnownMember> members = Stream.concat(
+                        Stream.of(data),
+                        data.version().cluster().stream().flatMap(it -> inventory.listing(it).stream()))
+                .flatMap(it -> it.members().stream())
+                .toList();
+        return seen.otherInstances()
+                .filter(instance -> !instance.state().terminal())
+                .filter(instance -> inventory
+                        .all(Candidate.class)
+                        .noneMatch(it -> it.name().equals(instance.id().value())))
+                .filter(instance -> members.isEmpty()
+                        || members.stream()
+                                .anyMatch(member -> member.isOn(instance) || member.mayBeAnywhereIn(seen.group()))
+                        || mayRunEtcd(instance))
+                .toList();
+    }
+
+    private boolean mayRunEtcd(Instance instance) {
+        return instance.state() == InstanceState.RUNNING
+                && seen.etcdOn(instance).filter(state -> !state.isQuiet()).isPresent();
+    }
+
+    /** Whether any instance may still have data of the old cluster, so that it could come back. */
+    boolean mayRecover(Candidate data) {
+        return !seen.dataDirectory().isEmpty()
+                || !seen.group().isQuiet(seen.peers())
+                || seen.group().expected().size() < seen.group().desiredInstances()
+                || !unreadInstances(data).isEmpty();
+    }
+}

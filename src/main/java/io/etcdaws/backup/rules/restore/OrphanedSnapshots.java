@@ -1,0 +1,75 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A backup whose data the group's cluster lacks, because the group was created again with the same name and location.
+ *
+ * @param best of all earlier clusters, the data with the highest revision, so that an empty cluster in between hides nothing
+ */
+public record OrphanedSnapshots(Candidate best, RestoreCall command) {
+    /** The new cluster serves by the time that the command is run. */
+    public static final Terms TERMS =
+            new Terms(RestoreCall.of(RestoreCall.LATEST).replacing(true), false, true);
+
+    /** A cluster that has served for longer than a weekend is meant to be there. */
+    private static final Duration NEW_FOR = Duration.ofDays(3);
+
+    /**
+     * Whether it is worth reading the descriptions. A tag that names a replaced cluster, or one that does not serve, shows that the group
+     * knows its past.
+     *
+     * @param serving empty before a cluster forms
+     */
+    public static boolean mayExist(
+            Collection<SnapshotId> all, Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now) {
+        return tag.filter(it -> serving.isEmpty() || !it.replaced().isEmpty()).isEmpty()
+                && all.stream().anyMatch(id -> !isOf(serving, id))
+                && all.stream()
+                        .noneMatch(
+                                id -> isOf(serving, id) && id.at().plus(NEW_FOR).isBefore(now));
+    }
+
+    /**
+     * Empty if the serving cluster began at their revision or later, as it does after a restore.
+     *
+     * @param ends the choice of the last data of each other cluster
+     */
+    public static Optional<OrphanedSnapshots> among(List<Choice> ends, Optional<ClusterId> serving) {
+        long began = ends.stream()
+                .limit(1)
+                .flatMap(it -> it.inventory().all(Candidate.class))
+                .filter(it -> it.kind() != Candidate.Kind.SUSPECT
+                        && it.version().cluster().equals(serving))
+                .mapToLong(it -> it.version().revision())
+                .min()
+                .orElse(1);
+        return ends.stream()
+                .flatMap(end -> end.best().map(it -> new OrphanedSnapshots(it, end.commandFor(it))).stream())
+                .filter(it -> it.best().version().revision() > began)
+                .max(Comparator.<OrphanedSnapshots>comparingLong(
+                                it -> it.best().version().revision())
+                        .thenComparing(it -> it.best().version().at()));
+    }
+
+    private static boolean isOf(Optional<ClusterId> cluster, SnapshotId id) {
+        return cluster.equals(Optional.of(id.cluster()));
+    }
+
+    public Problem problem() {
+        return new Problem(
+                "the new cluster does not have the data of an earlier cluster of this group, whose backup is in the location. If you want a new cluster, ignore this; it is reported for "
+                        + NEW_FOR.toDays() + " days",
+                Fix.of("restore " + best, command));
+    }
+}

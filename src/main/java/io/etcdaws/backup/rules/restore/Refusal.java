@@ -1,0 +1,20 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.advice.Problem;
+import java.util.Optional;
+
+/**
+ * Why a command must not go on. The fix ends with the command for the best data, if there is any.
+ *
+ * @param offered that data
+ */
+public record Refusal(Cause cause, Problem problem, Optional<Candidate> offered) {
+    public enum Cause {
+        /** Nothing exists that fits the command. */
+        NO_SUCH_DATA,
+        /** The data is damaged, or has failed. */
+        UNUSABLE,
+        /** The command would lose data, or could give other data than is meant. */
+        LOSS
+    }
+}

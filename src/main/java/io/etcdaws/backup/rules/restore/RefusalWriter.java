@@ -1,0 +1,212 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.Candidate.Kind;
+import io.etcdaws.backup.rules.restore.Loss.Need;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Words the refusal of a {@link Choice}. It names all losses, because its advice accepts them all. */
+record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
+    private static final String UNCHANGED = ". Nothing was changed";
+
+    Optional<Refusal> find() {
+        Optional<Refusal> ambiguous = severalClusters();
+        if (ambiguous.isPresent()) {
+            return ambiguous;
+        }
+        Terms terms = ranking.intent().terms();
+        Stream<Loss> all = choice.chosen()
+                .map(it -> it.losses().stream())
+                .orElseGet(() -> Stream.concat(
+                        ranking.inventory().group().flatMap(NodeLosses::silentMajority).stream(),
+                        whyNoneIsTaken().stream()));
+        List<Loss> objections = all.filter(it -> !terms.accept(it.need())).toList();
+        if (choice.chosen().isEmpty() && whyNoneIsTaken().isEmpty()) {
+            return Optional.of(objections.isEmpty() ? noSuchData() : refusal(objections));
+        }
+        return objections.isEmpty() ? Optional.empty() : Optional.of(refusal(objections));
+    }
+
+    private Refusal refusal(List<Loss> objections) {
+        // Data that is damaged also falls short of the moment, which is no second fault.
+        boolean isUnusable = objections.stream().anyMatch(it -> it.need() == Need.USABLE_DATA);
+        List<Loss> named = objections.stream()
+                .filter(it -> !isUnusable || it.need() != Need.OTHER_DATA)
+                .toList();
+        String mayArrive = ranking.inventory().group().isEmpty() && !isUnusable
+                ? ". If this backup is a copy, more files may still arrive"
+                : "";
+        Fix remedies = new Fix(named.stream()
+                .flatMap(it -> it.remedy().steps().stream())
+                .distinct()
+                .toList());
+        Optional<Candidate> best = choice.best();
+        Fix advice = best.map(it -> offer(remedies.isEmpty() ? "" : "or ", it)).orElse(Fix.NONE);
+        return new Refusal(
+                isUnusable ? Refusal.Cause.UNUSABLE : Refusal.Cause.LOSS,
+                new Problem(
+                        named.stream().map(Loss::text).collect(Collectors.joining(". Also, ")) + mayArrive + UNCHANGED,
+                        remedies.then(advice)),
+                best);
+    }
+
+    private Fix offer(String prefix, Candidate data) {
+        RestoreCall command = choice.commandFor(data);
+        String text = prefix + command.verb() + " " + data;
+        return data.kind() == Kind.OUT_OF_REACH
+                ? Fix.on(new InstanceId(data.name()), text, command)
+                : Fix.of(text, command);
+    }
+
+    /** Empty if nothing exists that the intent could mean. */
+    private List<Loss> whyNoneIsTaken() {
+        Inventory inventory = ranking.inventory();
+        List<Loss> reasons = new ArrayList<>();
+        for (Candidate data : ranking.all()) {
+            Optional<Finding.Flaw> flaw = inventory.flawOf(data);
+            if (flaw.isPresent() && ranking.takes(data)) {
+                Loss loss = losses.lossOf(flaw.get());
+                reasons.add(loss.need() == Need.USABLE_DATA ? loss : foundNone(loss.text(), loss.remedy()));
+            } else if (reasons.isEmpty() && data.kind() == Kind.SUSPECT) {
+                reasons.add(new Loss(Need.OTHER_DATA, data + " is suspect, because " + Provenance.WHY_SUSPECT));
+            } else if (reasons.isEmpty()
+                    && data.kind() == Kind.OUT_OF_REACH
+                    && !(ranking.intent() instanceof Intent.AtMoment)) {
+                reasons.add(new Loss(Need.OTHER_DATA, "this node cannot fetch " + data));
+            }
+        }
+        if (reasons.isEmpty()) {
+            Fix toTry = inventory
+                    .all(Finding.Hidden.class)
+                    .findFirst()
+                    .map(losses::toTry)
+                    .orElse(Fix.NONE);
+            inventory.whyIncomplete().ifPresent(why -> reasons.add(foundNone("etcd-aws " + why, toTry)));
+        }
+        return reasons.stream().distinct().toList();
+    }
+
+    private Loss foundNone(String why, Fix remedy) {
+        return new Loss(
+                Need.OTHER_DATA,
+                "found no snapshot to " + ranking.intent().terms().call().verb() + ", because " + why,
+                remedy);
+    }
+
+    private Refusal noSuchData() {
+        Inventory inventory = ranking.inventory();
+        Moment until = ranking.intent().until();
+        Fix list = Fix.of(
+                "list the snapshots",
+                inventory.group().isEmpty()
+                        ? OwnCommand.listSnapshotsFrom(inventory.location().orElseThrow())
+                        : OwnCommand.LIST_SNAPSHOTS);
+        Optional<DataVersion> oldest = inventory
+                .all(Candidate.class)
+                .filter(it -> it.kind() == Kind.SNAPSHOT
+                        && ranking.fitting().stream().limit(1).allMatch(it.version()::isOf))
+                .map(Candidate::version)
+                .min(Comparator.comparing(DataVersion::at));
+        boolean hasSnapshots = inventory.all(Candidate.class).anyMatch(Candidate::isStored);
+        Problem problem;
+        if (until.cluster().isPresent()
+                || (oldest.isEmpty() && !ranking.fitting().isEmpty() && hasSnapshots)) {
+            String why = until.time().isPresent()
+                    ? " served at that time, but none of its snapshots is that old"
+                    : " has no snapshot at or below revision "
+                            + until.revision().orElse(0);
+            problem = new Problem("cluster " + ranking.fitting().get(0) + why, list);
+        } else if (oldest.isPresent()) {
+            problem = Problem.of("no snapshot is that old: the oldest is from "
+                    + oldest.get().at() + ", and has revision " + oldest.get().revision());
+        } else {
+            problem = inventory.group().isEmpty()
+                    ? new Problem(
+                            "there is no snapshot to begin with at "
+                                    + inventory.location().orElseThrow(),
+                            list)
+                    : Problem.of(noDataInGroup());
+        }
+        return new Refusal(Refusal.Cause.NO_SUCH_DATA, problem, Optional.empty());
+    }
+
+    private String noDataInGroup() {
+        Inventory inventory = ranking.inventory();
+        return "there is no data to restore: "
+                + (ranking.intent() instanceof Intent.Latest ? "no node has any, and " : "")
+                + inventory
+                        .location()
+                        .map(
+                                it -> it
+                                        + " is empty or missing. Check that location, and that it is mounted if it is a directory")
+                        .orElse("snapshot.location is not set. Set it, or name a file")
+                + inventory
+                        .all(Finding.Skipped.class)
+                        .map(it -> ". " + it.why())
+                        .collect(Collectors.joining());
+    }
+
+    /** Only the operator knows which cluster is meant, so each gets its command. Without any, there is no data to choose. */
+    private Optional<Refusal> severalClusters() {
+        if (ranking.fitting().size() < 2) {
+            return Optional.empty();
+        }
+        Moment until = ranking.intent().until();
+        Fix fix = Fix.NONE;
+        for (ClusterId cluster : ranking.fitting()) {
+            fix = fix.then(until.exact() ? toRevisionOf(cluster) : toSnapshotOf(cluster));
+        }
+        String text = until.time()
+                        .map(time -> "more than one cluster may have served at " + time)
+                        .orElseGet(() -> "more than one cluster may have had revision "
+                                + until.revision().orElseThrow())
+                + ": " + ranking.fitting().stream().map(ClusterId::toString).collect(Collectors.joining(", "));
+        return fix.commands().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Refusal(Refusal.Cause.LOSS, new Problem(text + UNCHANGED, fix), Optional.empty()));
+    }
+
+    private Fix toRevisionOf(ClusterId cluster) {
+        long revision = ranking.intent().until().revision().orElseThrow();
+        Moment moment = Moment.atRevision(revision, cluster);
+        return new DataRanking(Intent.at(moment), ranking.inventory())
+                .snapshots().stream()
+                        .findFirst()
+                        .map(base -> Fix.of(
+                                "if you mean cluster " + cluster + ", whose snapshot before that revision is from "
+                                        + base.version().at() + ", run",
+                                choice.commandFor(moment, base)))
+                        .orElseGet(() -> lacking(cluster, "at or below that revision"));
+    }
+
+    /** The last snapshot before the time, or the first one of a cluster that came later. */
+    private Fix toSnapshotOf(ClusterId cluster) {
+        List<Candidate> nearest = cluster.equals(ranking.fitting().get(0))
+                ? ranking.snapshots()
+                : new DataRanking(Intent.at(Moment.endOf(cluster)), ranking.inventory())
+                        .snapshots().stream()
+                                .sorted(Comparator.comparingLong(
+                                        it -> it.version().revision()))
+                                .toList();
+        return nearest.stream()
+                .findFirst()
+                .map(it -> Fix.of(
+                        "if you mean cluster " + cluster + ", its nearest snapshot is " + it, choice.commandFor(it)))
+                .orElseGet(() -> lacking(cluster, "near that time"));
+    }
+
+    private static Fix lacking(ClusterId cluster, String where) {
+        return Fix.of("if you mean cluster " + cluster + ", the backup lacks a usable snapshot " + where);
+    }
+}

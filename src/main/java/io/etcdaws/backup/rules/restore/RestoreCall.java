@@ -1,0 +1,115 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A command line of {@code snapshot restore} or {@code snapshot export}. It has no {@code --yes}, so that an operator who is advised to run
+ * it sees the new plan.
+ *
+ * @param source as the operator types it: {@code latest}, an id, a file, a URL, or {@code -} for standard input
+ * @param asOf the time of the backup that is read, unless it is the present one
+ * @param exportTo the file that an export writes; empty for a restore
+ */
+public record RestoreCall(
+        String source,
+        Moment until,
+        Optional<Instant> asOf,
+        boolean replace,
+        boolean acceptsLoss,
+        Optional<String> exportTo)
+        implements ShellCommand {
+    public static final String LATEST = "latest";
+    public static final String ACCEPT_LOSS = "--accept-data-loss";
+
+    public RestoreCall {
+        if (replace && exportTo.isPresent()) {
+            throw new IllegalArgumentException("an export replaces nothing");
+        }
+        boolean namesData = source.equals("-")
+                || SnapshotId.parse(source).isPresent()
+                || InstanceId.fromName(source).isPresent();
+        if (namesData && !until.isLatest()) {
+            throw new IllegalArgumentException(source + " has no other moments");
+        }
+    }
+
+    /** A restore without options. */
+    public static RestoreCall of(String source) {
+        return new RestoreCall(source, Moment.LATEST, Optional.empty(), false, false, Optional.empty());
+    }
+
+    /** The same for other data, whose loss nobody has accepted. */
+    public RestoreCall withData(String otherSource, Moment otherMoment) {
+        return new RestoreCall(otherSource, otherMoment, asOf, replace, false, exportTo);
+    }
+
+    public RestoreCall at(Moment moment) {
+        return new RestoreCall(source, moment, asOf, replace, acceptsLoss, exportTo);
+    }
+
+    public RestoreCall readingAsOf(Optional<Instant> time) {
+        return new RestoreCall(source, until, time, replace, acceptsLoss, exportTo);
+    }
+
+    public RestoreCall replacing(boolean replaces) {
+        return new RestoreCall(source, until, asOf, replaces, acceptsLoss, exportTo);
+    }
+
+    public RestoreCall acceptingLoss(boolean accepts) {
+        return new RestoreCall(source, until, asOf, replace, accepts, exportTo);
+    }
+
+    public RestoreCall exportingTo(String file) {
+        return new RestoreCall(source, until, asOf, false, acceptsLoss, Optional.of(file));
+    }
+
+    /** Whether the source is {@code latest}, with or without a moment. */
+    public boolean isLatest() {
+        return source.equals(LATEST);
+    }
+
+    public String verb() {
+        return exportTo.isPresent() ? "export" : "restore";
+    }
+
+    /** The data that is asked for, as the notes of an interrupted restore have it. */
+    public String data() {
+        return source + until.asOption() + asOf.map(time -> " --as-of " + time).orElse("");
+    }
+
+    /** The same with the times of such a {@link #data note}. */
+    public RestoreCall withTimesOf(String note) {
+        return at(timeAfter("--at", note).map(Moment::at).orElse(until)).readingAsOf(timeAfter("--as-of", note));
+    }
+
+    private static Optional<Instant> timeAfter(String option, String note) {
+        return Pattern.compile(" " + option + " ([0-9T:.-]+Z)")
+                .matcher(note)
+                .results()
+                .map(it -> Instant.parse(it.group(1)))
+                .findFirst();
+    }
+
+    @Override
+    public List<String> words() {
+        List<String> words = new ArrayList<>(List.of(OwnCommand.PROGRAM, "snapshot", verb(), source));
+        exportTo.ifPresent(words::add);
+        words.addAll(until.words());
+        asOf.ifPresent(time -> words.addAll(List.of("--as-of", time.toString())));
+        if (replace) {
+            words.add("--replace");
+        }
+        if (acceptsLoss) {
+            words.add(ACCEPT_LOSS);
+        }
+        return words;
+    }
+}

@@ -1,0 +1,75 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import java.util.Optional;
+
+/**
+ * What the options of a command agree to. No other rule reads the options.
+ *
+ * @param asks whether the operator sees the plan before anything is changed
+ * @param goesBack whether {@code --replace} is meant for a cluster that serves
+ */
+public record Terms(RestoreCall call, boolean asks, boolean goesBack) {
+    /** For a command with {@code --yes} that replaces no serving cluster. */
+    public static Terms unattended(RestoreCall call) {
+        return new Terms(call, false, false);
+    }
+
+    /**
+     * {@code --replace} means to go back in time only if the cluster serves, or if etcd has found that the data of a member is corrupt.
+     *
+     * @param wentBack whether an interrupted run of the same command did. That run may have stopped the cluster
+     */
+    public static Terms in(Observation seen, RestoreCall call, boolean asks, boolean wentBack) {
+        boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
+        boolean hasCluster = seen.clusters().serves() || NodeLosses.hasCorruptMember(seen) || (wentBack && underWay);
+        return new Terms(call, asks, call.replace() && hasCluster);
+    }
+
+    public boolean accept(Loss.Need need) {
+        return switch (need) {
+            case NOTHING -> true;
+            case CONFIRMATION -> asks || call.acceptsLoss();
+            case SILENT_MAJORITY -> isExport() || accept(Loss.Need.HUNG_NODES);
+            case HUNG_NODES -> call.replace() || call.acceptsLoss();
+            case ACCEPTED_LOSS -> call.acceptsLoss();
+            case OTHER_DATA, USABLE_DATA -> false;
+        };
+    }
+
+    /** An export leaves the group and its data as they are. */
+    boolean isExport() {
+        return call.exportTo().isPresent();
+    }
+
+    /** Whether writes are given up that no plan has shown, also those that the old cluster acknowledges during the restore. */
+    public boolean giveUpUnseenWrites() {
+        return call.replace() && (call.acceptsLoss() || wantOlderData());
+    }
+
+    /** Whether the nodes are given up whose data the plan could not read. */
+    boolean giveUpUnreadNodes() {
+        return call.replace();
+    }
+
+    /** Whether other data than the group's latest is asked for. */
+    public boolean wantOlderData() {
+        return !call.isLatest() || !call.until().isLatest() || goesBack;
+    }
+
+    /** The same command for later. With a plain {@code latest}, {@code --replace} would go back in time if the cluster serves by then. */
+    public RestoreCall again() {
+        return call.replacing(call.replace() && wantOlderData());
+    }
+
+    /** The same, but a restore that is under way on this node can only be changed with {@code --replace}. */
+    RestoreCall again(Optional<Observation> group) {
+        boolean underWayHere = group.filter(seen -> seen.tag()
+                        .flatMap(ClusterTag::restore)
+                        .filter(it -> seen.isSelf(it.on()))
+                        .isPresent())
+                .isPresent();
+        return underWayHere ? call : again();
+    }
+}
