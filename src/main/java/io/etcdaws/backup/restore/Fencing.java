@@ -163,7 +163,7 @@ final class Fencing {
 
     /** An instance has newer data than the plan showed. Only a repeated command can have given that up. */
     private void cancelOrGiveUp(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
-        if (request.call().acceptsLoss()) {
+        if (Terms.unattended(request.call()).giveUpUnseenWrites()) {
             limit = Optional.empty();
             claim(restored, group.requireMayBegin());
             return;

@@ -54,7 +54,7 @@ class LateWritesTest extends RestoreFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false"})
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void writesOnAnotherNodeCancelAnyRestoreWithoutReplace(boolean ofFile, boolean accepted) throws IOException {
         String source = ofFile ? snapshot.toString() : "latest";
         acceptsLoss = accepted;

@@ -8,6 +8,9 @@ import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.RestoringTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +50,43 @@ class StopFirstIT extends RestoringTest {
         assertEquals(0, late.dataSetAside());
         late.run(adviceIn(refused, "--yes")).succeeded();
         assertEquals("k\nnew\n", late.etcdctl("get", "k").succeeded());
+    }
+
+    @Test
+    void aWriteThatTheOldClusterAcknowledgesMeanwhileCancelsTheRestoreOfAFile() throws IOException {
+        LiveGroup live = withoutRecording(groupOf(3));
+        LabNode node = live.running().get(0);
+        List<LabNode> others = live.running().subList(1, 3);
+        Path file = directory.resolve("file.db");
+        node.run("snapshot", "save", file.toString()).succeeded();
+        for (LabNode other : others) {
+            other.machine().periodic().disable();
+            other.machine().periodic().kill();
+            other.machine().signal("STOP");
+        }
+        String[] command = {"snapshot", "restore", file.toString(), "--accept-data-loss", "--yes"};
+        Processes.Running first = node.start(command);
+        Awaitility.await("the wait for the others")
+                .atMost(LabNode.LIMIT)
+                .until(() -> Files.readString(first.stdout()).contains("Waiting for these nodes"));
+        // The restoring node must not see the old cluster serve, which would cancel the restore, too.
+        node.machine().periodic().disable();
+        node.machine().periodic().kill();
+        node.machine().etcd().disable();
+        node.machine().etcd().kill();
+        first.process().destroyForcibly().onExit().join();
+        others.forEach(other -> other.machine().signal("CONT"));
+        Awaitility.await("a write")
+                .until(() -> others.get(0).etcdctl("put", "k", "late").exitCode() == 0);
+        others.forEach(
+                other -> other.etcdctl("defrag").succeeded()); // Commits the database, so that the kill loses nothing.
+        others.forEach(other -> other.machine().powerOff());
+        live.running().forEach(it -> it.machine().boot());
+
+        assertEnds(7, "has newer data than the plan showed", node.run(command));
+
+        Awaitility.await("the write")
+                .until(() -> node.etcdctl("get", "k").stdout().equals("k\nlate\n"));
     }
 
     @Test

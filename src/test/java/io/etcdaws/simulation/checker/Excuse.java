@@ -35,7 +35,7 @@ public enum Excuse {
     LOSS_DURING_RELOAD,
     /** A node got no answer from AWS in time, and started the data of a replaced cluster. See "Restores". */
     AWS_UNREACHABLE,
-    /** The other nodes accepted a write after the group was tagged by a restore that cannot check for newer data. See "Restores". */
+    /** The other nodes accepted a write after the group was tagged by a restore with {@code --replace} that could not read them. See "Restores". */
     WRITE_DURING_RESTORE,
     /** The program could not read etcd's data directory. See "Disks and copies". */
     UNKNOWN_DATA_DIRECTORY,

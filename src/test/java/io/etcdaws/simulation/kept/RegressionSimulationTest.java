@@ -279,6 +279,23 @@ final class RegressionSimulationTest {
     }
 
     @Test
+    void aWriteThatOnlyTheOtherNodesHaveCancelsARestoreWithAnAcceptedLoss() {
+        List<String> lines = KeptSchedule.of(1, 3, Version.V3_5, 190_000, Option.SNAPSHOTS)
+                .at(45_000, Kind.RECOVER_BEFORE_TAG, 0, 10)
+                .at(49_000, Kind.ISOLATE, 0, 140)
+                .at(50_001, Kind.HANG_MAJORITY, 0, 140)
+                // The others lose their quorum again, so that only their data shows the writes.
+                .at(131_000, Kind.ISOLATE, 1, 40)
+                .assertReaches(
+                        "restores a snapshot on .* --accept-data-loss",
+                        "the hung members recover before the tag",
+                        "has set the tag, which names a restore",
+                        "cancelled, because i-0000000[23] has newer data than the plan showed");
+
+        assertEquals(0, count("EXCUSED WRITE_DURING_RESTORE", lines));
+    }
+
+    @Test
     void aRestoreKeepsALateWriteIfItsOwnEtcdHungDuringThePlan() {
         KeptSchedule.of(1, 3, Version.V3_5, 190_000, Option.SNAPSHOTS)
                 .at(45_000, Kind.RECOVER_BEFORE_TAG, 0, 10)

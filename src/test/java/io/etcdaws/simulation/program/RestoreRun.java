@@ -244,10 +244,17 @@ public final class RestoreRun extends SimulatedPorts {
         world.moments.placed(data);
         Purpose begun = machine.unfinished.orElse(purpose);
         RestoreCall call = begun.request.call();
-        OptionalLong uncheckedSince =
-                call.acceptsLoss() || begun.replacesUnread ? OptionalLong.of(taggedAt) : OptionalLong.empty();
-
-        world.losses.placed(Objects.requireNonNull(data.committed), machine, begun::acceptsLossOf, uncheckedSince);
+        OptionalLong uncheckedSince = call.replace() && (call.acceptsLoss() || begun.replacesUnread)
+                ? OptionalLong.of(taggedAt)
+                : OptionalLong.empty();
+        // Only --replace gives up the writes that clients send during the restore.
+        Instant tagged = world.time.instant().minusMillis(world.time.now() - taggedAt);
+        world.losses.placed(
+                Objects.requireNonNull(data.committed),
+                machine,
+                write -> begun.acceptsLossOf(write)
+                        && (replace || !write.sentAt().isAfter(tagged)),
+                uncheckedSince);
     }
 
     public void kill() {

@@ -144,10 +144,8 @@ public final class Choice {
         Terms terms = intent().terms();
         Observation seen = inventory().group().orElseThrow();
         if (terms.giveUpUnseenWrites()
-                || terms.accept(Need.ACCEPTED_LOSS)
-                || intent().until().time().isPresent()
-                || data.kind() == Kind.GIVEN
-                || !new NodeLosses(ranking, seen).unfenced(data).isEmpty()) {
+                || (terms.giveUpUnreadNodes()
+                        && !new NodeLosses(ranking, seen).unfenced(data).isEmpty())) {
             return Optional.empty();
         }
         return seen.tag()

@@ -18,6 +18,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.Address;
@@ -185,6 +186,27 @@ class ChoiceTest {
         assertEquals(
                 "etcd-aws snapshot restore i-0000000a --accept-data-loss",
                 choice().commandFor(own).line());
+    }
+
+    @Test
+    void onlyReplaceGivesUpMoreThanThePlanShows() {
+        Candidate snapshot = snapshot(10);
+        withoutQuorum(1, 60);
+        nodes.put(2, STOPPED);
+        acceptsLoss = true;
+        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
+        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot.ofGroup("other")));
+
+        replace = true;
+        assertEquals(Optional.empty(), choice().limit(snapshot));
+    }
+
+    @Test
+    void theLimitIsOnTheTaggedClusterEvenIfNothingOfItWasFound() {
+        tag = "c2 replaces c1";
+
+        Candidate earlier = snapshot(10);
+        assertEquals(Optional.of(new RevisionLimit(new ClusterId(0xc2), 1)), choice().limit(earlier));
     }
 
     @Test
