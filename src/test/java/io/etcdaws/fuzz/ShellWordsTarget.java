@@ -2,7 +2,7 @@ package io.etcdaws.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.os.ShellWords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,7 +18,7 @@ final class ShellWordsTarget implements FuzzTarget {
     @Override
     public void check(byte[] input) {
         String text = new String(input, StandardCharsets.UTF_8);
-        assertEquals(List.of(text), ShellWords.split(Shell.quote(text)));
+        assertEquals(List.of(text), ShellWords.split(ShellCommand.quote(text)));
         List<String> words;
         try {
             words = ShellWords.split(text);
@@ -26,6 +26,7 @@ final class ShellWordsTarget implements FuzzTarget {
             assertEquals("a quote is not closed, or there is a backslash at the end", e.getMessage());
             return;
         }
-        assertEquals(words, ShellWords.split(words.stream().map(Shell::quote).collect(Collectors.joining(" "))));
+        assertEquals(
+                words, ShellWords.split(words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "))));
     }
 }

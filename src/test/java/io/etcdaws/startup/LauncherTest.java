@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.config.TypedPath;
 import java.io.File;
@@ -46,7 +46,7 @@ final class LauncherTest {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         script(
                 "jdk/bin/java",
-                "case \"$*\" in *LauncherSettings*) echo parser >&2; exec " + Shell.quote(java)
+                "case \"$*\" in *LauncherSettings*) echo parser >&2; exec " + ShellCommand.quote(java)
                         + " \"$@\";; esac; env -0");
         Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17\"");
         script("bin/setpriv", "shift 4; exec \"$@\"");
@@ -149,8 +149,8 @@ final class LauncherTest {
     @Test
     void withoutALocaleAPlainJavaStillReadsUtf8AndRefusesPathsByName() throws Exception {
         environment.put("LANG", "C");
-        String java = Shell.quote(System.getProperty("java.home") + "/bin/java") + " -XX:TieredStopAtLevel=1 -jar "
-                + Shell.quote(directory + "/etcd-aws.jar");
+        String java = ShellCommand.quote(System.getProperty("java.home") + "/bin/java")
+                + " -XX:TieredStopAtLevel=1 -jar " + ShellCommand.quote(directory + "/etcd-aws.jar");
         String errors = shell(java + " --once --config " + SIZE + "; ETCD_AWS_ETCD_DATA_DIR=/" + SIZE + " " + java
                         + " snapshot list")
                 .errors();

@@ -12,6 +12,7 @@ import io.etcdaws.backup.rules.undo.HistoryEntry;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.History;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.time.Instant;
@@ -110,7 +111,7 @@ final class HistoryReport implements History.Listener {
         json.addProperty("revision", advice.deletion().firstRevision());
         json.addProperty("lastRevision", advice.deletion().lastRevision());
         json.addProperty("deleted", advice.deletion().count());
-        json.addProperty("wayBack", Escapes.inAscii(advice.command()));
+        json.addProperty("wayBack", Escapes.inAscii(advice.command().line()));
         json.addProperty("exact", advice.isExact());
         return json;
     }
@@ -126,6 +127,8 @@ final class HistoryReport implements History.Listener {
                 + (advice.isExact()
                         ? ""
                         : "The next command can also include keys that the deletion did not touch, so read its plan.\n")
-                + "To see the way back to before the largest deletion, run: " + advice.command() + " --dry-run";
+                + Fix.of(
+                        "To see the way back to before the largest deletion, run",
+                        advice.command().asDryRun());
     }
 }

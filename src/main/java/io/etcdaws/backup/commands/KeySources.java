@@ -8,6 +8,8 @@ import io.etcdaws.backup.undo.Scratch;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -61,7 +63,8 @@ record KeySources(Optional<KeySpace> etcd, Optional<ClusterBackup> backup, Scrat
                 .map(id -> new ClusterBackup(backup, id.cluster()))
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.REFUSED,
-                        backup + " has no good snapshot; see etcd-aws snapshot list with the same --from"));
+                        backup + " has no good snapshot",
+                        Fix.of("list the snapshots", OwnCommand.listSnapshotsFrom(backup.toString()))));
     }
 
     static Scratch scratch(Session session) throws IOException {
@@ -77,7 +80,7 @@ record KeySources(Optional<KeySpace> etcd, Optional<ClusterBackup> backup, Scrat
     private static CommandFailed noCluster(List<String> peers) {
         return new CommandFailed(
                 ExitCode.REFUSED,
-                "found no cluster with a quorum to read the keys from: " + String.join("; ", peers)
-                        + ". etcd-aws doctor says what to do");
+                "found no cluster with a quorum to read the keys from: " + String.join("; ", peers),
+                Fix.of("see what to do", OwnCommand.DOCTOR));
     }
 }

@@ -10,7 +10,10 @@ import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.namespace.Obstacle;
 import io.etcdaws.backup.rules.namespace.Setback;
 import io.etcdaws.backup.rules.undo.Escapes;
+import io.etcdaws.backup.rules.undo.UndoCall;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Json;
@@ -60,7 +63,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 difference.changed().stream().map(it -> it.key().quoted()).toList();
         if (!changed.isEmpty()) {
             lines.add(
-                    "These have changed since, and are not reverted. For one of them, use etcd-aws undo KEY --revision "
+                    "These have changed since, and are not reverted. To revert one of them, undo its key with --revision "
                             + past.revision() + ":");
             list(changed, lines);
         }
@@ -127,7 +130,8 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
 
     @Override
     public String lastWords() {
-        return "Interrupted. Some objects may be back already. To go on, run: " + again();
+        return Fix.of("Interrupted. Some objects may be back already. To go on, run", again())
+                .toString();
     }
 
     @Override
@@ -142,7 +146,9 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     }
 
     private CommandFailed stopped(ExitCode code, Exception why) {
-        return new CommandFailed(code, "stopped before the end: " + why.getMessage() + ". To go on, run: " + again());
+        return new CommandFailed(
+                code,
+                UndoReport.problemOf(why).after("stopped before the end: ").then(Fix.of("go on", again())));
     }
 
     private Report result(SortedMap<Setback, List<KubeObject>> lost) {
@@ -162,7 +168,9 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
             return Report.of(lines, json)
                     .failing(
                             ExitCode.REFUSED,
-                            objects(keys) + " did not stay. " + lost.firstKey().advice(again()));
+                            new Problem(
+                                    objects(keys) + " did not stay",
+                                    lost.firstKey().fix(again())));
         }
         lines.add("Brought back " + objects(plan.missing()) + ". All have stayed."
                 + (difference.changed().isEmpty()
@@ -178,13 +186,13 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 ? report
                 : report.failing(
                         ExitCode.REFUSED,
-                        difference.past().namespace() + " still lacks " + objects(needed) + ", such as "
-                                + needed.get(0).key() + ". The plan says what is in the way. When that is solved, run: "
-                                + again());
+                        new Problem(
+                                difference.past().namespace() + " still lacks " + objects(needed) + ", such as "
+                                        + needed.get(0).key(),
+                                Fix.of("solve what the plan says is in the way, then run", again())));
     }
 
-    /** With the revision, because "10 minutes ago" is another moment by then. */
-    private String again() {
+    private UndoCall again() {
         return difference.past().namespace().undoCommand(difference.past().revision());
     }
 }

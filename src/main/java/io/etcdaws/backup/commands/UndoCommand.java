@@ -78,6 +78,18 @@ public final class UndoCommand implements Change<UndoPlan> {
     }
 
     @Override
+    public void check(Invocation invocation) throws Misuse {
+        KeySet keys = KeyOptions.keys(invocation);
+        if (keys instanceof Namespace && (invocation.has(DELETE_NEW) || invocation.has(KeyOptions.VALUES))) {
+            throw new Misuse(
+                    "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
+        }
+        if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof Selection)) {
+            throw new Misuse("name the moment with either --at or --revision. The command history shows both");
+        }
+    }
+
+    @Override
     public UndoPlan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         return new AsOfAdvice(session).around(UndoCommand::compare);
     }
@@ -85,13 +97,6 @@ public final class UndoCommand implements Change<UndoPlan> {
     private static UndoPlan compare(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
         Invocation invocation = session.invocation();
         KeySet keys = KeyOptions.keys(invocation);
-        if (keys instanceof Namespace && (invocation.has(DELETE_NEW) || invocation.has(KeyOptions.VALUES))) {
-            throw new Misuse(
-                    "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
-        }
-        if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof Selection)) {
-            throw new Misuse("name the moment with either --at or --revision; etcd-aws history KEY shows both");
-        }
         Optional<Instant> time = invocation.value(AT).map(TypedTime::instant);
         if (time.filter(Instant.now()::isBefore).isPresent()) {
             throw new Misuse("--at: " + time.get() + " is in the future");
@@ -126,7 +131,7 @@ public final class UndoCommand implements Change<UndoPlan> {
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
                         "--at requires recorded changes, because etcd knows no times, but " + ClusterBackup.NO_LOCATION
-                                + ". Find the revision with etcd-aws history KEY, and use --revision"));
+                                + ". Find the revision with the command history, and use --revision"));
     }
 
     @Override

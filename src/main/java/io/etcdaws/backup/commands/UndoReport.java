@@ -4,8 +4,11 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.rules.undo.Escapes;
 import io.etcdaws.backup.rules.undo.Treatment;
+import io.etcdaws.backup.rules.undo.UndoCall;
 import io.etcdaws.backup.undo.Difference;
 import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
 import java.util.ArrayList;
@@ -33,15 +36,18 @@ record UndoReport(Difference difference, long present) {
         }
         lines.add(keys(difference.writeCount()) + " to change, " + difference.sameCount() + " already as then.");
         if (difference.writeCount() > 0) {
-            lines.add("To undo this undo, run: " + difference.wayBack(present));
+            lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(present))
+                    .lines());
         }
         if (difference.sameCount() == 0 && Stream.of(Treatment.values()).allMatch(it -> difference.count(it) == 0)) {
             Difference.Request request = difference.request();
             request.selection()
                     .keyAsPrefix()
-                    .ifPresent(all ->
-                            lines.add("No key has exactly this name, then or now. For all that begin like it, run: "
-                                    + all.undoCommand(request.revision(), request.deletesNew()) + " --dry-run"));
+                    .ifPresent(all -> lines.addAll(Fix.of(
+                                    "No key has exactly this name, then or now. For all that begin like it, run",
+                                    all.undoCommand(request.revision(), request.deletesNew())
+                                            .asDryRun())
+                            .lines()));
         }
         return Report.of(lines, json());
     }
@@ -118,11 +124,13 @@ record UndoReport(Difference difference, long present) {
         json.add("tooLarge", skipped(undo.tooLarge(), "too large for etcd's --max-request-bytes", lines));
         lines.add(undo.written() == 0 ? "No key was put back." : "Put back " + keys(undo.written()) + ".");
         undo.revisionBefore().ifPresent(revision -> {
-            json.addProperty("wayBack", Escapes.inAscii(difference.wayBack(revision)));
+            json.addProperty(
+                    "wayBack", Escapes.inAscii(difference.wayBack(revision).line()));
             if (revision != present) {
-                lines.add(
-                        "Others have written since the plan, so its last command is outdated. To undo this undo, run: "
-                                + difference.wayBack(revision));
+                lines.addAll(Fix.of(
+                                "Others have written since the plan, so its last command is outdated. To undo this undo, run",
+                                difference.wayBack(revision))
+                        .lines());
             }
         });
         long skipped = undo.changed().count() + undo.tooLarge().count();
@@ -131,8 +139,9 @@ record UndoReport(Difference difference, long present) {
                 ? report
                 : report.failing(
                         ExitCode.REFUSED,
-                        "did not put back " + keys(skipped) + ". To see the difference that is left, run: " + again()
-                                + " --dry-run");
+                        new Problem(
+                                "did not put back " + keys(skipped),
+                                Fix.of("see the difference that is left", again().asDryRun())));
     }
 
     private static JsonObject skipped(Undo.Skipped skipped, String why, List<String> lines) {
@@ -150,18 +159,24 @@ record UndoReport(Difference difference, long present) {
         return Report.of("", ofResult(undo).json())
                 .failing(
                         code,
-                        "stopped after at least " + undo.written() + " of " + keys(difference.writeCount()) + ": "
-                                + why.getMessage() + ". To go on, run: " + again());
+                        problemOf(why)
+                                .after("stopped after at least " + undo.written() + " of "
+                                        + keys(difference.writeCount()) + ": ")
+                                .then(Fix.of("go on", again())));
+    }
+
+    static Problem problemOf(Exception failure) {
+        return failure instanceof Problem.Source it ? it.problem() : Problem.of(String.valueOf(failure.getMessage()));
     }
 
     /** The way back that a second run prints would leave out the keys of this one. */
     String ofSignal() {
-        return "Interrupted. Some keys may be put back already. To go on, run: " + again()
-                + "\nTo undo this undo, also after you have gone on, run: " + difference.wayBack(present);
+        return Fix.of("Interrupted. Some keys may be put back already. To go on, run", again())
+                .then("to undo this undo, also after you have gone on, run", difference.wayBack(present))
+                .toString();
     }
 
-    /** With the revision, because "10 minutes ago" is another moment by then. */
-    private String again() {
+    private UndoCall again() {
         Difference.Request request = difference.request();
         return request.selection().undoCommand(request.revision(), request.deletesNew());
     }

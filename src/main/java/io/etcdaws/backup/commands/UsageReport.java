@@ -9,6 +9,9 @@ import io.etcdaws.backup.rules.usage.Ranking;
 import io.etcdaws.backup.rules.usage.Remedy;
 import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.Database;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.Report;
@@ -32,8 +35,6 @@ record UsageReport(DatabaseCopy copy, Contents contents, Optional<Instant> histo
     private static final Duration LONGEST_USUAL_HISTORY = Duration.ofHours(3);
 
     private static final int LONGEST_KEY = 120;
-    private static final String TO_COMPACT =
-            "etcdctl compact $(etcdctl endpoint status -w fields | awk '/\"Revision\"/ { print $3; exit }') --physical";
 
     Report report() {
         List<String> lines = new ArrayList<>();
@@ -103,24 +104,29 @@ record UsageReport(DatabaseCopy copy, Contents contents, Optional<Instant> histo
 
     private String advice() {
         long limit = Remedy.limit(contents.database(), copy.quota());
-        String reclaim = "\n  " + TO_COMPACT + "\n  etcd-aws defrag";
-        return switch (Remedy.of(contents, copy.quota())) {
-            case NONE -> "The database has enough room.";
+        Fix fix = switch (Remedy.of(contents, copy.quota())) {
+            case NONE -> Fix.of("The database has enough room.");
             case DEFRAGMENT ->
-                "Next step: defragment, which returns the free space and ends a quota alarm.\n  etcd-aws defrag";
-            case COMPACT -> "Next step: compact, which deletes the old revisions. Then defragment." + reclaim;
+                Fix.of("Next step: defragment, which returns the free space and ends a quota alarm", OwnCommand.DEFRAG);
+            case COMPACT -> toReclaim("Next step: compact, which deletes the old revisions");
             case DELETE ->
-                "Next step: delete keys that you do not need"
+                toReclaim("Next step: delete keys that you do not need"
                         + (limit < Remedy.LARGEST_QUOTA ? ", or else raise the quota." : ".")
                         + contents.dominant()
                                 .map(it -> " Most of the data is in " + shown(it.name()))
-                                .orElse("") + "\nAfter the deletion, compact and defragment:" + reclaim;
+                                .orElse("") + "\nAfter the deletion, compact");
             case RAISE_QUOTA ->
-                "Next step: raise the quota, unless you can delete keys. With the templates, change DatabaseQuota. Otherwise, on one node after another:"
-                        + "\n  etcd-aws setup --again --etcd-set ETCD_QUOTA_BACKEND_BYTES="
-                        + Math.min(2 * Math.max(limit, contents.database().size()), Remedy.LARGEST_QUOTA)
-                        + "\n  systemctl restart etcd";
+                Fix.of(
+                                "Next step: raise the quota, unless you can delete keys. With the templates, change DatabaseQuota. Otherwise, on one node after another",
+                                OwnCommand.setQuota(Math.min(
+                                        2 * Math.max(limit, contents.database().size()), Remedy.LARGEST_QUOTA)))
+                        .then("then restart etcd there", ToolCommand.RESTART_ETCD);
         };
+        return fix.toString();
+    }
+
+    private static Fix toReclaim(String toCompact) {
+        return Fix.of(toCompact, ToolCommand.COMPACT).then("then defragment", OwnCommand.DEFRAG);
     }
 
     private JsonObject json() {

@@ -105,7 +105,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
                     ? V2Keys.addTo(report, session, plan.seen().get())
                     : report;
         } catch (Drill.Skipped e) {
-            throw new CommandFailed(ExitCode.REFUSED, String.valueOf(e.getMessage()));
+            throw new CommandFailed(ExitCode.REFUSED, e.problem());
         }
     }
 }

@@ -7,8 +7,11 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import java.io.IOException;
@@ -25,8 +28,8 @@ import java.util.stream.Collectors;
 /** The hashes of the cluster's keys at one revision, with which a drill compares, see {@link DrillCheck}. */
 final class LiveHashes {
     private static final String COMPACTED = "the cluster has compacted its history since";
-    private static final String FOR_NEW_SNAPSHOT =
-            ". To test a new snapshot, run etcd-aws snapshot save, and then etcd-aws snapshot verify";
+    private static final Fix FOR_NEW_SNAPSHOT =
+            Fix.of("save a new snapshot", OwnCommand.SAVE_SNAPSHOT).then("then test it", OwnCommand.VERIFY_SNAPSHOT);
 
     private final Optional<DrillCheck> check;
     private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();
@@ -80,8 +83,9 @@ final class LiveHashes {
             return done + ", and has the same keys as the cluster (compared with " + names(agreeing) + ")";
         }
         if (result == DrillCheck.Result.DIFFERENT) {
-            throw new IOException("the restored keys differ from the cluster's (compared with " + names(differing)
-                    + "). To find the member whose data differs, run etcd-aws doctor");
+            throw new IoProblem(
+                    "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
+                    Fix.of("find the member whose data differs", OwnCommand.DOCTOR));
         }
         Set<String> causes = new LinkedHashSet<>(failures);
         causes.addAll(obstacles);
@@ -92,7 +96,7 @@ final class LiveHashes {
         if (!failures.isEmpty()) {
             throw new IOException(text);
         }
-        throw new Drill.NotCompared(text + (causes.contains(COMPACTED) ? FOR_NEW_SNAPSHOT : ""));
+        throw new Drill.NotCompared(text, causes.contains(COMPACTED) ? FOR_NEW_SNAPSHOT : Fix.NONE);
     }
 
     private List<Member> comparable(KeysHash restored, boolean equal) {

@@ -9,6 +9,8 @@ import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.undo.ChangeLog;
 import io.etcdaws.backup.undo.Past;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -56,9 +58,11 @@ record DeletionSearch(Namespace namespace, Past.Reader sources) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     "found no deletion of " + namespace + " after revision " + earliest
-                            + gap.map(it -> " (" + it + ")").orElse("")
-                            + ". Check the name, or choose a moment with --at or --revision. These commands show revisions: etcd-aws history --namespace "
-                            + namespace.name() + ", and etcd-aws snapshot list");
+                            + gap.map(it -> " (" + it + ")").orElse(""),
+                    Fix.of(
+                                    "check the name, or choose a moment with --at or --revision. To see revisions, run",
+                                    OwnCommand.historyOfNamespace(namespace.name()))
+                            .then("the list of the snapshots has older ones", OwnCommand.LIST_SNAPSHOTS));
         }
         return new Found(window.firstStep, gap);
     }

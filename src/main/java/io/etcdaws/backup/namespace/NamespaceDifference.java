@@ -7,6 +7,8 @@ import io.etcdaws.backup.rules.namespace.NamespacePlan;
 import io.etcdaws.backup.rules.namespace.NamespaceRefusal;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.undo.Past;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -32,7 +34,7 @@ public record NamespaceDifference(
     /** Changes nothing. Without a revision, it takes the one before the last deletion began. */
     public static NamespaceDifference find(Namespace namespace, Optional<Long> revision, Past.Reader sources)
             throws IOException, CommandFailed {
-        Optional<String> refusal = NamespaceRefusal.ofPresent(namespace, readOwn(namespace, sources.etcd()));
+        Optional<Problem> refusal = NamespaceRefusal.ofPresent(namespace, readOwn(namespace, sources.etcd()));
         if (refusal.isPresent()) {
             throw new CommandFailed(ExitCode.REFUSED, refusal.get());
         }
@@ -73,8 +75,8 @@ public record NamespaceDifference(
                     ExitCode.REFUSED,
                     "a deletion of " + namespace + " began after revision " + past.revision()
                             + ", but it may not be the last one ("
-                            + deletion.laterGap().get() + "). To undo this one, run: "
-                            + namespace.undoCommand(past.revision()));
+                            + deletion.laterGap().get() + ")",
+                    Fix.of("to undo this one, run", namespace.undoCommand(past.revision())));
         }
         return past;
     }

@@ -8,6 +8,7 @@ import io.etcdaws.backup.rules.undo.Treatment;
 import io.etcdaws.backup.undo.Past;
 import io.etcdaws.backup.undo.PastKey;
 import io.etcdaws.backup.undo.PastKeys;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -70,7 +71,7 @@ public final class PastNamespace {
 
     /** Fails if the namespace's present object is in the way. */
     void requirePossible(Optional<KubeObject> now) throws CommandFailed {
-        Optional<String> refusal = NamespaceRefusal.of(namespace, revision, own(), now);
+        Optional<Problem> refusal = NamespaceRefusal.of(namespace, revision, own(), now);
         if (refusal.isPresent()) {
             throw new CommandFailed(ExitCode.REFUSED, refusal.get());
         }

@@ -5,6 +5,9 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.Quota;
@@ -122,8 +125,10 @@ record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements Restor
                     client.endAlarmsOfOthers(cluster.endpoint(seen.self().address()), own));
         } catch (EtcdException e) {
             log.warn(
-                    "cannot clear the alarms that came with the snapshot: {}. Run: etcdctl alarm disarm",
-                    e.getMessage());
+                    "{}",
+                    new Problem(
+                            "cannot clear the alarms that came with the snapshot: " + e.getMessage(),
+                            Fix.of("clear them by hand", ToolCommand.DISARM_ALARMS)));
         }
     }
 }

@@ -2,6 +2,9 @@ package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Condition.Kind;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -51,14 +54,17 @@ public record Backups(Optional<String> location, Optional<SnapshotPoint> newest,
         return new Condition(
                 Kind.DRILL_FAILED,
                 "a snapshot could not be restored in a drill: " + why,
-                "correct this, then run etcd-aws snapshot verify");
+                Fix.of("correct this, then run a drill", OwnCommand.VERIFY_SNAPSHOT));
     }
 
     public static Condition drillSkipped(String why) {
         return new Condition(
                 Kind.DRILL_SKIPPED,
                 "the backup is not proven, because the restore drill was skipped: " + why,
-                "correct this, then run etcd-aws snapshot save and etcd-aws snapshot verify. On a stack, SystemVolumeSize gives more space, and InstanceType more memory");
+                Fix.of(
+                                "correct this. On a stack, SystemVolumeSize gives more space, and InstanceType more memory. Then save a snapshot",
+                                OwnCommand.SAVE_SNAPSHOT)
+                        .then("then run a drill", OwnCommand.VERIFY_SNAPSHOT));
     }
 
     private static Condition failing(Optional<SnapshotPoint> newest, Optional<String> problem) {
@@ -68,7 +74,7 @@ public record Backups(Optional<String> location, Optional<SnapshotPoint> newest,
                 Kind.BACKUPS_FAILING,
                 "backups are failing, and " + since + ": " + problem.orElse("no node saves snapshots"),
                 problem.isPresent()
-                        ? "correct this, then run etcd-aws snapshot save"
-                        : "look for the reason on each node: journalctl -u etcd-aws");
+                        ? Fix.of("correct this, then save a snapshot", OwnCommand.SAVE_SNAPSHOT)
+                        : Fix.of("look for the reason on each node", ToolCommand.LOG_OF_PERIODIC_MODE));
     }
 }

@@ -3,6 +3,9 @@ package io.etcdaws.backup.rules;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Condition.Kind;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -63,8 +66,8 @@ public record RecordingHealth(
                     Kind.RECORDING_BEHIND,
                     what + failure.map(it -> ": " + it.reason()).orElse(""),
                     failure.isPresent()
-                            ? "correct this. The recording then catches up by itself"
-                            : "look for the reason on each node: journalctl -u etcd-aws"));
+                            ? Fix.of("correct this. The recording then catches up by itself")
+                            : Fix.of("look for the reason on each node", ToolCommand.LOG_OF_PERIODIC_MODE)));
         }
         return restorable
                 .filter(Restorable::endsInGap)
@@ -73,7 +76,7 @@ public record RecordingHealth(
                         Kind.RECORDING_GAP,
                         "the recorded changes have a gap, so nothing after revision " + span.lastRevision()
                                 + " can be restored until there is a new snapshot",
-                        "etcd-aws snapshot save"));
+                        Fix.of("save a snapshot", OwnCommand.SAVE_SNAPSHOT)));
     }
 
     /** One line for people. */

@@ -1,5 +1,9 @@
 package io.etcdaws.backup.store;
 
+import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.platform.IoProblem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -251,9 +255,15 @@ public final class DirectoryStore implements SnapshotStore {
             why = "the user " + System.getProperty("user.name") + " has no permission for " + why
                     + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
         } else if (why.endsWith("Read-only file system")) {
-            why = "it is read-only. If it is mounted for writing, the service's unit protects it: run systemctl edit"
-                    + " etcd-aws, add ReadWritePaths=" + root + " under [Service], and run systemctl restart etcd-aws."
-                    + " The directory must exist";
+            IOException readOnly = new IoProblem(
+                    "cannot " + verb + " " + this + ": it is read-only",
+                    Fix.of(
+                                    "if it is mounted for writing, the service's unit protects it. The directory must exist. Add ReadWritePaths="
+                                            + root + " under [Service]",
+                                    ToolCommand.EDIT_PERIODIC_MODE)
+                            .then("then restart the service", ToolCommand.RESTART_PERIODIC_MODE));
+            readOnly.initCause(failure);
+            return readOnly;
         }
         return new IOException("cannot " + verb + " " + this + ": " + why, failure);
     }

@@ -130,7 +130,7 @@ record S3Refusal(int status, String code, String message, Optional<String> regio
         if (code.equals("KMS.AccessDeniedException") || (status == 403 && message.contains("kms:"))) {
             return Optional.of(
                     "The bucket uses a KMS key. Allow kms:GenerateDataKey and kms:Decrypt in the role of the instance and in"
-                            + " the key's policy; etcd-aws iam-policy --kms-key ARN prints the permissions");
+                            + " the key's policy. The command iam-policy prints the permissions if you give it --kms-key");
         }
         return Optional.ofNullable(
                 switch (code) {
@@ -139,7 +139,7 @@ record S3Refusal(int status, String code, String message, Optional<String> regio
                         "S3 throttles the bucket. If that continues, give the snapshots a prefix or bucket of their own";
                     case "NoSuchBucket", "InvalidBucketName" -> "Create the bucket, or correct snapshot.location";
                     case "InvalidObjectState" ->
-                        "The file is archived. Restore it with aws s3api restore-object, and exclude the snapshots from rules that archive files";
+                        "The file is archived. Restore it in S3 (RestoreObject), and exclude the snapshots from rules that archive files";
                     case "PreconditionFailed" -> "The file was replaced while it was read. Try again";
                     case "InvalidToken" -> "Check AWS_SESSION_TOKEN or the credentials file";
                     case "AccountProblem", "AllAccessDisabled", "InvalidPayer", "NotSignedUp" ->

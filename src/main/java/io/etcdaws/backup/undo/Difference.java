@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.undo.Escapes;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.rules.undo.Selection;
 import io.etcdaws.backup.rules.undo.Treatment;
+import io.etcdaws.backup.rules.undo.UndoCall;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -151,7 +152,7 @@ public final class Difference {
     }
 
     /** The command that undoes this undo, if it began after that revision. */
-    public String wayBack(long revision) {
+    public UndoCall wayBack(long revision) {
         return request.selection().undoCommand(revision, count(Treatment.BRING_BACK) > 0);
     }
 }

@@ -9,6 +9,8 @@ import io.etcdaws.backup.undo.Scratch;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -110,7 +112,9 @@ public record DatabaseCopy(
                 .filter(it -> newest.equals(Optional.of(it.id())))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailed(
-                        ExitCode.REFUSED, backup + " has no good snapshot; see etcd-aws snapshot list"));
+                        ExitCode.REFUSED,
+                        backup + " has no good snapshot",
+                        Fix.of("list the snapshots", OwnCommand.listSnapshotsFrom(backup.toString()))));
         String later = backup.lastChangesAfter(snapshot.version())
                 .map(it -> " (without the later changes up to revision " + it.last() + ")")
                 .orElse("");

@@ -13,6 +13,7 @@ public final class ToolCommand {
     public static final ShellCommand STOP_PERIODIC_MODE = Words.of("systemctl stop etcd-aws");
     public static final ShellCommand RESTART_PERIODIC_MODE = Words.of("systemctl restart etcd-aws");
 
+    public static final ShellCommand EDIT_PERIODIC_MODE = Words.of("systemctl edit etcd-aws");
     public static final ShellCommand STOP_BOTH = Words.of("systemctl stop etcd-aws etcd");
     public static final ShellCommand REFRESH_CERTIFICATES = Words.of("systemctl start etcd-aws-certificates");
     public static final ShellCommand STATE_OF_ETCD = Words.of("systemctl status etcd");
@@ -49,6 +50,18 @@ public final class ToolCommand {
     /** The operator must replace MEMBER_ID. */
     public static ShellCommand setPeerUrl(String url) {
         return Words.of("etcdctl member update MEMBER_ID", "--peer-urls=" + url);
+    }
+
+    public static ShellCommand awaitDeletionOfNamespace(String name) {
+        return Words.of("kubectl wait --for=delete", "namespace/" + name);
+    }
+
+    public static ShellCommand describeNamespace(String name) {
+        return Words.of("kubectl describe namespace", name);
+    }
+
+    public static ShellCommand deleteNamespace(String name) {
+        return Words.of("kubectl delete namespace", name);
     }
 
     public static ShellCommand logOf(String unit) {

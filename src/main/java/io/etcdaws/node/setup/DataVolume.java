@@ -2,8 +2,8 @@ package io.etcdaws.node.setup;
 
 import static io.etcdaws.node.rules.setup.Layout.DATA;
 
-import io.etcdaws.model.Shell;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Disks;
 import io.etcdaws.platform.CommandFailed;
@@ -41,7 +41,7 @@ record DataVolume(Host host) {
         boolean blank = isBlank(device);
         if (!blank && !LABEL.equals(labelOf(device))) {
             throw Host.failure(device + " is not blank, and etcd-aws setup did not format it; nothing was changed."
-                    + " If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " " + Shell.quote(device));
+                    + " If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " " + ShellCommand.quote(device));
         }
         Mount mount = new Mount(device, blank);
         requireNothingHidden(mount);

@@ -1,6 +1,6 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.Machine;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.Links;
@@ -25,7 +25,7 @@ record EtcdUser(Machine machine, String user, String group) {
 
     void requireNoAccess(String file) throws IOException, CommandFailed {
         Host.refuse(accessTo(file)
-                .map(path -> Shell.quote(path.toString()))
+                .map(path -> ShellCommand.quote(path.toString()))
                 .map(name -> "nothing was changed, because etcd's user can write to " + name
                         + ", which root relies on. Check its content, and run: chown root " + name + "; chmod go-w "
                         + name));

@@ -15,6 +15,7 @@ import io.etcdaws.model.Agreement.Verdict;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -196,7 +197,7 @@ class SnapshotJobsTest {
         }
         jobs.drill = (in, snapshot, seen) -> {
             if (snapshot.takenAt().equals(first)) {
-                throw new Drill.NotCompared("compacted");
+                throw new Drill.NotCompared("compacted", Fix.NONE);
             }
             return drill(in, snapshot, seen);
         };
@@ -278,7 +279,7 @@ class SnapshotJobsTest {
     @ValueSource(booleans = {true, false})
     void aSkippedDrillIsAConditionAtOnceOrIfItMayPassTheSecondTime(boolean mayPass) throws Exception {
         jobs.drill = (in, snapshot, seen) -> {
-            throw mayPass ? new Drill.NotCompared("compacted") : new Drill.Skipped("no room");
+            throw mayPass ? new Drill.NotCompared("compacted", Fix.NONE) : new Drill.Skipped("no room");
         };
         jobs.reload();
         round();

@@ -333,7 +333,7 @@ class S3StoreTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Put  | 403 | AccessDenied          | User: r is not authorized to perform: kms:GenerateDataKey | iam-policy --kms-key ARN
+            Put  | 403 | AccessDenied          | User: r is not authorized to perform: kms:GenerateDataKey | give it --kms-key
             Part | 403 | AccessDenied          | User: r is not authorized to perform: kms:Decrypt         | kms:GenerateDataKey and kms:Decrypt
             Put  | 400 | KMS.DisabledException | The key is disabled.                                      | is enabled
             Get  | 400 | KMS.NotFoundException | Invalid keyId                                             | KMS key exists
@@ -341,7 +341,7 @@ class S3StoreTest {
             Put  | 403 | AccessDenied          | Access Denied                                             | ETCD_AWS_SNAPSHOT_ENCRYPTION
             Get  | 403 | AccessDenied          | with an explicit deny in a service control policy         | no further permission helps
             Get  | 404 | NoSuchBucket          | The specified bucket does not exist                       | correct snapshot.location
-            Get  | 403 | InvalidObjectState    | Not valid for the storage class                           | restore-object
+            Get  | 403 | InvalidObjectState    | Not valid for the storage class                           | RestoreObject
             List | 400 | ExpiredToken          | The provided token has expired.                           | gave no new ones
             List | 403 | AllAccessDisabled     | All access has been disabled                              | AWS Support
             List | 403 | InvalidAccessKeyId    | It does not exist in our records.                         | does not accept the credentials

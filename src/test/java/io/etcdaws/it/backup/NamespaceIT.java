@@ -132,7 +132,7 @@ class NamespaceIT extends RecordingTest {
         return run(
                 node,
                 refusal.stderr()
-                        .replaceFirst("(?s).*run: etcd-aws (undo --namespace \\w+( --revision \\d+)?).*", "$1 --yes"));
+                        .replaceFirst("(?s).* etcd-aws (undo --namespace \\w+( --revision \\d+)?).*", "$1 --yes"));
     }
 
     private Kubernetes kubernetes(LabGroup group) throws Exception {
@@ -230,7 +230,7 @@ class NamespaceIT extends RecordingTest {
         for (String keys : List.of("--namespace shop", "/registry/namespaces/shop", "--prefix /registry/")) {
             assertSays(
                     run(node, "history " + keys).succeeded(),
-                    "run: etcd-aws undo --namespace shop --revision " + before + " --dry-run\n");
+                    "run:\n  etcd-aws undo --namespace shop --revision " + before + " --dry-run\n");
         }
     }
 

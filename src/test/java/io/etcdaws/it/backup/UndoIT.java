@@ -60,7 +60,7 @@ class UndoIT extends WholeProgramTest {
     }
 
     private static String lastCommandIn(String printed) {
-        return printed.replaceFirst("(?s).*run: etcd-aws ([^\n]*).*", "$1").replace(" --dry-run", "");
+        return printed.replaceFirst("(?s).*\n +etcd-aws (undo [^\n]*).*", "$1").replace(" --dry-run", "");
     }
 
     private static String historyWithTimes(LabNode node) {

@@ -22,7 +22,7 @@ class SpelledCommandsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/etcdaws");
 
     /** The catalogs, and the sandbox, which types commands as an operator does. */
-    private static final List<String> EXEMPT = List.of("model/advice/", "sandbox/", "backup/");
+    private static final List<String> EXEMPT = List.of("model/advice/", "sandbox/");
 
     private static final List<Usage> USAGES =
             Commands.ALL.all().stream().map(Command::usage).toList();

@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.UndoCall;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ public final class Deletions {
      *
      * @param isExact whether the command is known to leave out the other keys that have changed since
      */
-    public record Advice(Deletion deletion, String command, boolean isExact) {}
+    public record Advice(Deletion deletion, UndoCall command, boolean isExact) {}
 
     private final KeySet listed;
     private final RecentKeys recent = new RecentKeys();

@@ -3,7 +3,9 @@ package io.etcdaws.backup.rules.namespace;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.UndoCall;
 import java.util.List;
+import java.util.Optional;
 
 /** The keys of a Kubernetes namespace: its own, and those of its objects. */
 public record Namespace(String name) implements KeySet {
@@ -30,12 +32,18 @@ public record Namespace(String name) implements KeySet {
         return List.of(Selection.Range.ofPrefix(new Key(ObjectKey.ROOT)));
     }
 
-    public String undoCommand() {
-        return "etcd-aws undo --namespace " + new Key(name).quoted();
+    @Override
+    public List<String> words() {
+        return List.of("--namespace", new Key(name).toString());
     }
 
-    public String undoCommand(long revision) {
-        return undoCommand() + " --revision " + revision;
+    /** For the moment before its last deletion. */
+    public UndoCall undoCommand() {
+        return new UndoCall(this, Optional.empty(), false, false);
+    }
+
+    public UndoCall undoCommand(long revision) {
+        return new UndoCall(this, Optional.of(revision), false, false);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.undo.UndoCall;
+import io.etcdaws.model.advice.Fix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +77,7 @@ public enum Setback {
     }
 
     /** Says what to do before the command is repeated. */
-    public String advice(String command) {
-        return advice + ": " + command;
+    public Fix fix(UndoCall command) {
+        return Fix.of(advice, command);
     }
 }

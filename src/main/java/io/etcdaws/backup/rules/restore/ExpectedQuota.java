@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.Quota;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,10 +34,12 @@ public record ExpectedQuota(long bytes, String origin) {
         if (!isTightFor(size)) {
             return Optional.empty();
         }
-        return Optional.of(
-                "The database has " + Describe.megabytes(size) + ", and " + origin + " is " + Describe.megabytes(bytes)
-                        + ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
-                        + " writes. To raise it, run on each node: etcd-aws setup --again --etcd-set " + Quota.VARIABLE
-                        + "=" + 2 * size);
+        return Optional.of(Fix.of(
+                        "The database has " + Describe.megabytes(size) + ", and " + origin + " is "
+                                + Describe.megabytes(bytes)
+                                + ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
+                                + " writes. To raise it, run on each node",
+                        OwnCommand.setQuota(2 * size))
+                .toString());
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules.undo;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.etcdaws.model.Shell;
+import io.etcdaws.model.advice.ShellCommand;
 
 /**
  * A key of etcd, which may have any bytes. It is printed in a form that can be typed again.
@@ -47,7 +47,7 @@ public record Key(String bytes) implements Comparable<Key> {
 
     /** As one word for a shell. */
     public String quoted() {
-        return Shell.quote(toString());
+        return ShellCommand.quote(toString());
     }
 
     /** It is neither a pattern nor an option when it is typed again. */

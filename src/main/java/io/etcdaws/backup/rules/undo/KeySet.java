@@ -8,4 +8,7 @@ public interface KeySet {
 
     /** They have all keys of the set, and perhaps others. They are sorted, and do not overlap. */
     List<Selection.Range> ranges();
+
+    /** How a command line names them. */
+    List<String> words();
 }

@@ -1,10 +1,8 @@
 package io.etcdaws.backup.rules.undo;
 
-import io.etcdaws.model.Shell;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The keys that a command line names: one key, and those with one of the prefixes but none of the exceptions. */
@@ -66,14 +64,19 @@ public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> e
     }
 
     /** The command that puts these keys back as they were at a revision. */
-    public String undoCommand(long revision, boolean deletesNew) {
-        return "etcd-aws undo" + key.map(it -> " " + it.quoted()).orElse("") + options("--prefix", prefixes)
-                + options("--except", exceptions) + " --revision " + revision + (deletesNew ? " --delete-new" : "");
+    public UndoCall undoCommand(long revision, boolean deletesNew) {
+        return new UndoCall(this, Optional.of(revision), deletesNew, false);
     }
 
-    private static String options(String name, List<Prefix> values) {
-        return values.stream()
-                .map(it -> " " + name + " " + Shell.quote(it.toString()))
-                .collect(Collectors.joining());
+    @Override
+    public List<String> words() {
+        return Stream.of(
+                        key.stream().map(Key::toString), options("--prefix", prefixes), options("--except", exceptions))
+                .flatMap(it -> it)
+                .toList();
+    }
+
+    private static Stream<String> options(String name, List<Prefix> values) {
+        return values.stream().flatMap(it -> Stream.of(name, it.toString()));
     }
 }

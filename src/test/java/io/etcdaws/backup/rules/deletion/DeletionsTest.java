@@ -70,7 +70,7 @@ class DeletionsTest {
     void suggestsTheRevisionBeforeTheBeginningAndOnlyTheKeysThatWereTouched(
             String listed, String history, String expected) {
         Deletions.Advice advice = advice(listed, true, history);
-        assertEquals("etcd-aws undo " + expected, advice.command());
+        assertEquals("etcd-aws undo " + expected, advice.command().line());
         assertTrue(advice.isExact());
     }
 
@@ -78,7 +78,7 @@ class DeletionsTest {
     void withoutTimesItNeverSuggestsAnOutdatedValue() {
         assertEquals(
                 "etcd-aws undo /a --revision 3",
-                advice("/", false, "-/old =/a -/a").command());
+                advice("/", false, "-/old =/a -/a").command().line());
     }
 
     @Test
@@ -93,7 +93,7 @@ class DeletionsTest {
                 true,
                 IntStream.range(0, 120_000).mapToObj(it -> "-/a/" + it).collect(Collectors.joining(" ")));
         assertEquals(120_000, advice.deletion().count());
-        assertEquals("etcd-aws undo --prefix /a/ --revision 1", advice.command());
+        assertEquals("etcd-aws undo --prefix /a/ --revision 1", advice.command().line());
         assertFalse(advice.isExact());
     }
 

@@ -109,7 +109,7 @@ class SelectionTest {
         assertFalse(selection.contains(Key.parse("/r/pods/$x/a")));
         assertEquals(
                 "etcd-aws undo '\\x2dk' --prefix '/r/*/$x/' --except /r/pods/ --revision 7 --delete-new",
-                selection.undoCommand(7, true));
+                selection.undoCommand(7, true).line());
     }
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.etcdaws.model;
+package io.etcdaws.model.advice;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,17 +7,17 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class ShellTest {
+final class ShellCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"etcd prod $(id)", "it's", "`id`;*", "a\\b\n\"c\"", "~", "#1", "", "{a,b}", "!!"})
     void aShellReadsAQuotedNameAsItIs(String name) throws IOException {
-        Process shell = new ProcessBuilder("sh", "-c", "printf '[%s]' " + Shell.quote(name)).start();
+        Process shell = new ProcessBuilder("sh", "-c", "printf '[%s]' " + ShellCommand.quote(name)).start();
         assertEquals("[" + name + "]", new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd-prod_1", "/var/tmp/etcd.db", "c1/2026-12-17T120000Z"})
     void aPlainNameNeedsNoQuotes(String name) {
-        assertEquals(name, Shell.quote(name));
+        assertEquals(name, ShellCommand.quote(name));
     }
 }
