@@ -259,8 +259,8 @@ public final class Restoring {
     private static Optional<Refuse> mayStillServe(FoundClusters found, Observation observation) {
         if (found.serves()) {
             return Optional.of(refuse(
-                    "nothing needs to be restored. To go back in time and lose all later writes, add --replace",
-                    "the group's cluster serves with quorum"));
+                    "to go back in time and lose all later writes, add --replace",
+                    "the group's cluster serves with quorum, so nothing needs to be restored"));
         }
         if (ClusterFinder.findApartFromAlarm(observation).serves()) {
             return Optional.of(new Refuse(

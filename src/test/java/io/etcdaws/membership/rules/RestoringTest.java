@@ -128,7 +128,7 @@ class RestoringTest {
     @Test
     void replacesAClusterThatServesOnlyIfToldTo() {
         Scene scene = scene("b").members("a", "b").peers("a leader, b serving");
-        assertEquals("the group's cluster serves with quorum", refusal(scene, false));
+        assertEquals("the group's cluster serves with quorum, so nothing needs to be restored", refusal(scene, false));
         assertEquals("", refusal(scene, true));
     }
 
