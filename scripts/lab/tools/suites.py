@@ -82,6 +82,7 @@ ALL = [
     java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
     java("restore-bad-day", "backup", "BadDayRestoreIT"),
     java("restore-advice", "backup", "RestoreAdviceIT BackupConfigurationsIT"),
+    java("advised-restore", "backup health", "AdvisedRestoreIT"),
     java("recording", "backup", "ContinuousBackupIT"),
     java("replay", "backup", "ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
     java("snapshots", "backup", "BackupAnywhereIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),

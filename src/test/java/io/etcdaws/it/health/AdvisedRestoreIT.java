@@ -1,0 +1,139 @@
+package io.etcdaws.it.health;
+
+import static io.etcdaws.it.RecordingTest.assertSays;
+import static io.etcdaws.it.RecordingTest.etcdctl;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.etcdaws.it.KeyClient;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.RestoringTest;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Runs the restore that {@code status} advises in its JSON, and checks the data that the cluster then has. */
+class AdvisedRestoreIT extends RestoringTest {
+    @Test
+    void anInterruptedRestoreIsAdvisedWithItsRevisionAfterAKillAndAfterATermination() {
+        LiveGroup live = withASnapshot(groupOf(3), node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "1s"));
+        LabNode restoring = live.running().get(0);
+        LabNode other = live.running().get(1);
+
+        String command = interruptRestoreOfAMistake(live, "first");
+        JsonObject afterKill = awaitVerdict(other, "Restore not finished: it is running on " + restoring.id());
+        assertEquals(List.of(command), restoresIn(afterKill));
+        assertSays(afterKill.toString(), "\"on\":\"" + restoring.id() + "\"");
+        run(restoring, command);
+        awaitValue("first", live.running());
+
+        String second = interruptRestoreOfAMistake(live, "second");
+        live.terminate(restoring);
+        live.group().cloud().setDesired(2);
+        JsonObject afterTermination = awaitVerdict(other, "Restore not finished: its instance " + restoring.id());
+        assertEquals(List.of(second), restoresIn(afterTermination));
+        assertSays(other.run("plan").succeeded(), "\n    " + second + "\n");
+        Awaitility.await("the advice in the log")
+                .until(() -> ProgramLogs.messages(other).anyMatch(it -> it.endsWith("one node only:\n  " + second)));
+        run(other, second);
+        awaitValue("second", live.running());
+    }
+
+    /** Writes a value and then a mistake, and kills the restore of that value after it has tagged the group. Returns its command. */
+    private String interruptRestoreOfAMistake(LiveGroup live, String value) {
+        LabNode node = live.running().get(0);
+        LabNode late = live.running().get(2);
+        String cluster = LabGroup.clusterId(node);
+        Awaitility.await("a snapshot of " + cluster)
+                .until(() -> store(live.group()).catalog().readable().toString().contains(cluster));
+        etcdctl(node, "put k " + value);
+        long revision = KeyClient.revisionIn(new KeyClient(node).all());
+        etcdctl(node, "put k mistake");
+        RecordingTest.awaitSaved(store(live.group()).changesOf(ClusterId.parseHex(cluster)), revision + 1);
+
+        // The restore waits until this node has confirmed it.
+        late.machine().periodic().disable();
+        late.machine().periodic().kill();
+        Processes.Running restore = node.start(
+                "snapshot", "restore", "latest", "--revision", String.valueOf(revision), "--replace", "--yes");
+        Awaitility.await("the tag of the restore")
+                .failFast(() -> !restore.process().isAlive())
+                .until(() -> live.group().cloud().tags().toString().contains("replacing "));
+        RecordingTest.kill(restore);
+        late.machine().periodic().enable();
+        return "etcd-aws snapshot restore latest --revision " + revision + "@" + cluster + " --replace";
+    }
+
+    @Test
+    void nodesThatReturnWithEmptyDisksAdviseTheRestoreOnTheNodeWithData() {
+        LiveGroup live = withASnapshot(groupOf(3), node -> {});
+        LabNode survivor = live.running().get(0);
+        List<LabNode> emptied = live.running().subList(1, 3);
+        awaitValue("new", live.running());
+        emptied.forEach(node -> node.machine().powerOff());
+        emptied.forEach(LabNode::wipeData);
+        emptied.forEach(node -> node.machine().boot());
+
+        for (LabNode node : emptied) {
+            JsonObject status = awaitVerdict(node, "No quorum");
+            assertEquals(List.of("etcd-aws snapshot restore latest"), restoresIn(status));
+            assertSays(status.toString(), "still has its data (" + survivor.id() + ")");
+            assertFalse(status.toString().contains("systemctl start etcd\""), status::toString);
+        }
+        assertEquals(List.of("etcd-aws snapshot restore latest"), restoresIn(awaitVerdict(survivor, "No quorum")));
+        // No node can see that the other disks are empty, so the restore first asks the operator to name the data.
+        Processes.Result refusal = survivor.run("snapshot", "restore", "latest", "--yes", "--output", "json");
+        assertEquals(7, refusal.exitCode(), refusal::toString);
+        run(
+                survivor,
+                restoresIn(Stream.of(JsonParser.parseString(refusal.stdout()))).get(0));
+
+        awaitValue("new", live.running());
+    }
+
+    private static JsonObject awaitVerdict(LabNode node, String beginning) {
+        return Awaitility.await(beginning)
+                .atMost(Duration.ofMinutes(5))
+                .until(
+                        () -> JsonParser.parseString(
+                                        node.run("status", "--output", "json").stdout())
+                                .getAsJsonObject(),
+                        it -> it.getAsJsonObject("verdict")
+                                .get("text")
+                                .getAsString()
+                                .startsWith(beginning));
+    }
+
+    private static List<String> restoresIn(JsonObject status) {
+        return restoresIn(status.getAsJsonArray("problems").asList().stream());
+    }
+
+    private static List<String> restoresIn(Stream<JsonElement> problems) {
+        return problems.flatMap(problem -> problem.getAsJsonObject().getAsJsonArray("advice").asList().stream())
+                .flatMap(step -> Stream.ofNullable(step.getAsJsonObject().get("command")))
+                .map(JsonElement::getAsString)
+                .filter(command -> command.contains("snapshot restore"))
+                .toList();
+    }
+
+    private static void run(LabNode node, String command) {
+        node.run((command.substring("etcd-aws ".length()) + " --yes").split(" ", -1))
+                .succeeded();
+    }
+
+    private static void awaitValue(String value, List<LabNode> nodes) {
+        LabGroup.awaitMembers(nodes);
+        nodes.forEach(node -> assertEquals("k\n" + value + "\n", etcdctl(node, "get k")));
+    }
+}
