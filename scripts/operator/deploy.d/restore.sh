@@ -4,8 +4,12 @@
 
 readonly GIB_BYTES=$((1 << 30))
 
-fact_of_backup() { sed -n "s/^$1: \([0-9.]*\).*/\1/p" "$work/backup"; } # NAME
-in_gib() { echo $((($1 + GIB_BYTES - 1) / GIB_BYTES)); }                 # BYTES, rounded up
+# The first value of a field in the JSON of the last inspection, which has one field on each line.
+fact_of_backup() { # NAME
+    sed -n "/^ *\"$1\": /{ s/^[^:]*: \"\{0,1\}//; s/\"\{0,1\},\{0,1\}\$//; p; q; }" "$work/backup"
+}
+
+in_gib() { echo $((($1 + GIB_BYTES - 1) / GIB_BYTES)); } # BYTES, rounded up
 
 # The program makes the checks of a restore. It gets the credentials from the AWS CLI, because it knows no single sign-on.
 run_inspection() ( # URL [OPTION]
@@ -18,26 +22,32 @@ run_inspection() ( # URL [OPTION]
 )
 
 inspect_backup() { # URL
-    local option="" way_on=""
+    local option="" cause way_on=""
     if [[ $(value RestoreAcceptDataLoss) == yes ]]; then option=--accept-data-loss; fi
-    if run_inspection "$1" ${option:+"$option"} >"$work/backup" 2>"$work/error"; then
-        sed 's/^/  /' "$work/backup" "$work/error"
-        return
+    # The text is for the operator, and the JSON for the checks.
+    if run_inspection "$1" ${option:+"$option"} >"$work/inspection" 2>"$work/error"; then
+        sed 's/^/  /' "$work/inspection" "$work/error"
+        run_inspection "$1" ${option:+"$option"} --output json >"$work/backup" 2>"$work/error" && return
+    else
+        run_inspection "$1" ${option:+"$option"} --output json >"$work/backup" 2>/dev/null || true
     fi
-    sed 's|: etcd-aws snapshot |: scripts/etcd-aws snapshot |g; s| (exit code [0-9]*)$||' "$work/error" >&2
-    if grep -q 'snapshot export' "$work/error"; then
-        way_on=$'\n'"To begin with the export above, upload its file to a private bucket, and use --restore-from s3://BUCKET/etcd.db"
-        if [[ -z $option ]] && run_inspection "$1" --accept-data-loss >"$work/backup" 2>/dev/null; then
-            way_on+=$'\n'"Or add --accept-data-loss to this command, which loses everything after $(sed -n 's/^last moment: //p' "$work/backup")"
+    if grep -q '^ *"command": "etcd-aws snapshot export ' "$work/backup"; then
+        cause=$(fact_of_backup cause)
+        if [[ -z $option ]] && run_inspection "$1" --accept-data-loss --output json >"$work/backup" 2>/dev/null; then
+            printf '%b\n' "${cause//\\\"/\"}" >"$work/error"
+            way_on=$'\n'"To go on, add --accept-data-loss to this command, which loses everything after $(fact_of_backup at), revision $(fact_of_backup revision)"
+        else
+            way_on=$'\n'"To begin with the export above, upload its file to a private bucket, and use --restore-from s3://BUCKET/etcd.db"
         fi
     fi
+    sed 's|^\(  *\)etcd-aws |\1scripts/etcd-aws |; s| (exit code [0-9]*)||' "$work/error" >&2
     fail 1 "cannot begin with $1, for the reason above; nothing was changed$way_on"
 }
 
 # etcd may not read the data of a later minor version.
 check_etcd_for_backup() {
     local saved names
-    saved=$(fact_of_backup etcd)
+    saved=$(fact_of_backup etcdVersion)
     names="$(tar -tzf "$work/etcd.tar.gz") $(value EtcdUrl)"
     if [[ ! "$saved $names" =~ ^3\.([0-9]+).*etcd-v3\.([0-9]+) ]]; then
         echo "cannot check etcd's version, because the backup or $(value EtcdUrl) does not name it. The new etcd must not be older"
@@ -55,7 +65,7 @@ require_gib() { # PARAMETER BYTES PURPOSE
 # The data may grow by all changes, and should leave a fifth of the quota free. The quota of the old cluster is always enough.
 check_room_for_backup() {
     local size quota old largest
-    size=$(($(fact_of_backup database) + $(fact_of_backup changes))) old=$(fact_of_backup quota)
+    size=$(($(fact_of_backup size) + $(fact_of_backup changedBytes))) old=$(fact_of_backup quota)
     largest=$(definition_of DatabaseQuota | sed -n 's/^ *MaxValue: //p')
     quota=$((size * 5 / 4))
     if ((${old:-0} > 0 && old < quota)); then quota=$old; fi
@@ -65,8 +75,8 @@ check_room_for_backup() {
     fi
     require_gib DatabaseQuota "$quota" "for the backup's database"
     # The file system keeps about a tenth of the volume.
-    require_gib DataVolumeSize $(($(fact_of_backup 'free disk space needed') * 10 / 9)) "for the restore"
-    require_gib SystemVolumeSize $((2 * $(fact_of_backup database) + 4 * GIB_BYTES)) "for restore drills"
+    require_gib DataVolumeSize $(($(fact_of_backup diskBytes) * 10 / 9)) "for the restore"
+    require_gib SystemVolumeSize $((2 * $(fact_of_backup size) + 4 * GIB_BYTES)) "for restore drills"
 }
 
 # A single file has no description, so only its size is known.
@@ -75,7 +85,7 @@ check_file_of_backup() { # URL
     size=$(aws s3api list-objects-v2 --bucket "${path%%/*}" --prefix "${path#*/}" --query 'Contents[].Size' --output text | tr '\t' '\n' | sort -n | tail -n 1)
     [[ $size =~ ^[0-9]+$ ]] || fail 1 "cannot read the size of $1; nothing was changed"
     echo "cannot check the time and etcd's version of a single file. It has $size bytes, and needs more room if it is compressed"
-    printf '%s\n' "database: $size" "changes: 0" "free disk space needed: $((2 * size + GIB_BYTES / 4))" >"$work/backup"
+    printf '"%s": %s\n' size "$size" changedBytes 0 diskBytes $((2 * size + GIB_BYTES / 4)) >"$work/backup"
 }
 
 check_restore() {
@@ -91,7 +101,7 @@ check_restore() {
     [[ $(value Snapshots) == yes ]] || fail 2 "--restore-from requires Snapshots=yes, because the stack's bucket records that the backup was used"
     echo "the cluster begins with the backup $source:"
     inspect_backup "$source"
-    if [[ -n $(fact_of_backup database) ]]; then check_etcd_for_backup; else check_file_of_backup "$source"; fi
+    if [[ -n $(fact_of_backup size) ]]; then check_etcd_for_backup; else check_file_of_backup "$source"; fi
     check_room_for_backup
     stop_if_lacking
 }
