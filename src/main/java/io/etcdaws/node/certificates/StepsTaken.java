@@ -1,5 +1,7 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.util.List;
@@ -16,11 +18,13 @@ public record StepsTaken(List<String> steps) {
             if (steps.isEmpty()) {
                 throw e;
             }
-            String[] parts = String.valueOf(e.getMessage())
-                    .replace("; nothing was changed", "")
-                    .split(Pattern.quote(DONE), 2);
-            throw new IOException(
-                    parts[0] + DONE + String.join(", ", steps) + (parts.length > 1 ? ", " + parts[1] : ""), e);
+            Problem problem =
+                    e instanceof Problem.Source source ? source.problem() : Problem.of(String.valueOf(e.getMessage()));
+            String[] parts = problem.text().replace("; nothing was changed", "").split(Pattern.quote(DONE), 2);
+            String text = parts[0] + DONE + String.join(", ", steps) + (parts.length > 1 ? ", " + parts[1] : "");
+            IOException told = new IoProblem(text, problem.fix());
+            told.initCause(e);
+            throw told;
         }
     }
 }

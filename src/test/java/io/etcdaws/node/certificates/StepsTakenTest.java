@@ -1,0 +1,26 @@
+package io.etcdaws.node.certificates;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StepsTakenTest {
+    @Test
+    void namesTheEarlierStepsBeforeTheFixSoThatItsCommandStandsAlone() {
+        Fix fix = Fix.of("get one", OwnCommand.RENEW_CERTIFICATES);
+        IOException failure = assertThrows(
+                IOException.class,
+                () -> new StepsTaken(List.of("write a file")).then(() -> {
+                    throw new IoProblem("no certificate; nothing was changed", fix);
+                }));
+        assertEquals(new Problem("no certificate. Already done: write a file", fix), FileErrors.problem(failure));
+    }
+}
