@@ -40,7 +40,7 @@ record RestorePlanner(
         boolean isElsewhere = request.location().isPresent();
         Chooser origin = isElsewhere ? search.withoutGroup() : search.inGroup(nodes, terms);
         Candidate first = origin.choose().candidate();
-        Chooser group = isElsewhere ? search.inGroup(nodes, terms, origin.choose()) : origin;
+        Chooser group = isElsewhere ? search.inGroupFromUrl(nodes, terms, origin.choose()) : origin;
         group.add(new OutsideSearch(ports, data, group.choice().inventory()).find(first, seen));
         group.choose();
 

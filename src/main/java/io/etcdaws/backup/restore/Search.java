@@ -70,8 +70,14 @@ record Search(RestorePorts ports, Workspace workspace, Restore.Request request) 
                 .isPresent();
     }
 
+    /** For data that was chosen at a URL. Damage to a snapshot with the same id in the group's own backup does not affect it. */
+    Chooser inGroupFromUrl(NodeData nodes, Terms terms, Source data) throws IOException {
+        return inGroup(
+                nodes, terms, data.as(data.candidate().namedBy(request.call().source())));
+    }
+
     /** For data that is known already. The inventory shows what it replaces. */
-    Chooser inGroup(NodeData nodes, Terms terms, Source data) throws IOException {
+    private Chooser inGroup(NodeData nodes, Terms terms, Source data) throws IOException {
         return new Chooser(
                 ports,
                 workspace,

@@ -100,6 +100,11 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         return new Candidate(name, description + " of group " + group, Kind.GIVEN, version, List.of());
     }
 
+    /** This data under a name that no snapshot of the group has, although the data may be a copy of one. */
+    public Candidate namedBy(String url) {
+        return new Candidate(url, description, kind, version, members);
+    }
+
     /** The same, after its file was read. */
     public Candidate at(long revision) {
         return new Candidate(
