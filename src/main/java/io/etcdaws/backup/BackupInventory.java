@@ -90,6 +90,17 @@ public record BackupInventory(Backup backup) {
         return new DataRanking(Intent.at(Moment.atRevision(revision, cluster)), snapshots(Optional.empty()));
     }
 
+    /** The snapshot that a drill tests. Fails if the snapshots of a cluster that may be later cannot be listed. */
+    public Optional<SnapshotId> toVerify(Optional<Observation> group) throws IOException {
+        DataRanking ranking = new DataRanking(Intent.plainLatest(), snapshots(group));
+        Optional<Finding.Hidden> later = ranking.unreadableLater();
+        if (later.isPresent() && later.get().id().isEmpty()) {
+            throw backup.catalog().problem().orElseThrow();
+        }
+        return later.flatMap(Finding.Hidden::id)
+                .or(() -> ranking.toVerify().flatMap(it -> SnapshotId.parse(it.name())));
+    }
+
     /** What the recorded changes show of clusters whose snapshots are missing, or that may have had the same revision as another. */
     public List<Finding> otherClusters(Moment until) {
         List<Finding> findings = new ArrayList<>();

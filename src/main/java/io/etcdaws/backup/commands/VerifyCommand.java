@@ -4,8 +4,6 @@ import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.V2Keys;
 import io.etcdaws.backup.drill.LocalDrill;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.rules.restore.DataRanking;
-import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -67,8 +65,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     private static Snapshot find(BackupAccess.Opened opened, Optional<String> name) throws IOException, CommandFailed {
         Optional<SnapshotId> id = name.isPresent()
                 ? SnapshotId.parse(name.get())
-                : new DataRanking(Intent.plainLatest(), new BackupInventory(opened.backup()).snapshots(opened.seen()))
-                        .toVerify();
+                : new BackupInventory(opened.backup()).toVerify(opened.seen());
         Optional<Snapshot> found = id.isPresent() ? opened.backup().files().find(id.get()) : Optional.empty();
         return found.orElseThrow(() -> new CommandFailed(
                 ExitCode.CONFIGURATION,

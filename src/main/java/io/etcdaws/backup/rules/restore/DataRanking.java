@@ -4,7 +4,6 @@ import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -64,16 +63,20 @@ public final class DataRanking {
         return all.stream().filter(Candidate::isBase).findFirst();
     }
 
-    /** The snapshot that a drill tests. A later one whose description cannot be read must fail the drill, and not be passed over. */
-    public Optional<SnapshotId> toVerify() {
-        Optional<Candidate> first = firstSnapshot().or(() -> all.stream().findFirst());
+    /** The snapshot that a drill tests: the one that a restore would begin with, or else any other. */
+    public Optional<Candidate> toVerify() {
+        return firstSnapshot()
+                .or(() -> all.stream().findFirst())
+                .or(() -> inventory.candidates().findFirst());
+    }
+
+    /** What cannot be read, and may be later than the snapshot {@link #toVerify}. It must fail the drill, and not be passed over. */
+    public Optional<Finding.Hidden> unreadableLater() {
         return inventory
                 .all(Finding.Hidden.class)
                 .filter(hidden -> hidden.isError()
-                        && first.stream().allMatch(it -> hidden.mayBeLaterThan(it.version(), inventory.tag())))
-                .flatMap(it -> it.id().stream())
-                .findFirst()
-                .or(() -> first.flatMap(it -> SnapshotId.parse(it.name())));
+                        && toVerify().stream().allMatch(it -> hidden.mayBeLaterThan(it.version(), inventory.tag())))
+                .findFirst();
     }
 
     /** The first trusted snapshot after the moment. Changes before it may have expired, or were never recorded. */
