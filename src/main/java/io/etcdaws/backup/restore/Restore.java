@@ -13,6 +13,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
@@ -166,7 +167,7 @@ public final class Restore implements Closeable {
         Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, placedAt, seen));
         Optional<ClusterId> underWay =
                 placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, goesBack, seen)));
-        if (underWay.isPresent() && isSameRequest()) {
+        if (underWay.isPresent() && (namesTaggedData(seen) || isSameRequest())) {
             return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
         }
         GroupWatch.refuse(Restoring.mayBegin(seen, request.replace()));
@@ -237,6 +238,17 @@ public final class Restore implements Closeable {
         }
         takeLock();
         return restore(plan);
+    }
+
+    /** Whether this is the command that {@code status} advises for the restore in the tag. With {@code --replace}, it makes a new plan. */
+    private boolean namesTaggedData(Observation seen) {
+        return seen.tag()
+                .flatMap(ClusterTag::restore)
+                .flatMap(ClusterTag.PendingRestore::wanted)
+                .flatMap(WantedData::revision)
+                .map(it -> RestoreCall.of(RestoreCall.LATEST).at(Moment.atRevision(it.number(), it.cluster())))
+                .filter(request.call().acceptingLoss(false)::equals)
+                .isPresent();
     }
 
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.WantedData;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -48,6 +50,29 @@ class InterruptedRestoreTest extends RestoreFixture {
         assertEquals("old", inPlace());
         assertFalse(fake.tag.startsWith("restoring"), fake.tag);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c1/2026-01-01T000000Z", "i-0000000a"})
+    void theCommandThatStatusAdvisesFinishesARestoreOfNamedData(String source) throws Exception {
+        store("etcd", "c1/2026-01-01T000000Z", 8);
+        fake.killedAfterSettingAside = true;
+        assertThrows(FakePorts.Killed.class, () -> restore(source, false));
+        WantedData.Revision wanted = ClusterTag.parse(fake.tag)
+                .restore()
+                .flatMap(ClusterTag.PendingRestore::wanted)
+                .flatMap(WantedData::revision)
+                .orElseThrow();
+        acceptsLoss = false;
+
+        until = Moment.atRevision(wanted.number() - 1, wanted.cluster());
+        assertThrows(CommandFailed.class, () -> restore("latest", false));
+        until = Moment.atRevision(wanted.number(), wanted.cluster());
+        restore("latest", false);
+
+        assertEquals("restored", inPlace());
+        assertEquals(1, restored(), "the data of the first run");
+    }
+
     /** Returns the time that the first run has meant. The same words now mean a later snapshot. */
     private Instant interruptARestoreOfARelativeTime() throws IOException {
         Instant meant = store("etcd", "c1/2026-01-01T000000Z", 8).at().plusSeconds(60);

@@ -177,7 +177,9 @@ public final class Choice {
 
     /** What the group's tag says about the data, so that any node can advise the same restore. Empty if only this command names it. */
     public Optional<WantedData> wanted(Candidate data) {
-        if (data.kind() == Kind.GIVEN || intent().terms().call().asOf().isPresent()) {
+        if (data.kind() == Kind.GIVEN
+                || data.kind() == Kind.SUSPECT
+                || intent().terms().call().asOf().isPresent()) {
             return Optional.empty();
         }
         return intent() instanceof Intent.Latest

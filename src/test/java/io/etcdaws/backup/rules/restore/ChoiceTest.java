@@ -202,6 +202,13 @@ class ChoiceTest {
     }
 
     @Test
+    void theTagDoesNotNameASuspectSnapshotByItsRevisionWhichMeansOtherData() {
+        Candidate suspect = stored(Kind.SUSPECT, 0xc1, 20);
+
+        assertEquals(Optional.empty(), choice().wanted(suspect));
+    }
+
+    @Test
     void theLimitIsOnTheTaggedClusterEvenIfNothingOfItWasFound() {
         tag = "c2 replaces c1";
 
