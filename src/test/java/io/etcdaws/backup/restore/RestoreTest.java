@@ -334,7 +334,7 @@ class RestoreTest extends RestoreFixture {
 
         // A replay needs a real etcd, so the restore ends after its choice, and offers the snapshot alone.
         String next = refusalOf(sourceOf(byUrl));
-        assertTrue(next.contains("To fix: restore c1/") && !next.contains("c2/"), next);
+        assertTrue(next.contains("Or restore c1/") && !next.contains("c2/"), next);
     }
 
     @Test

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 
 /** Says what a candidate would lose, and what a command needs to go on nevertheless. {@link NodeLosses} adds what the nodes would lose. */
 final class Losses {
+    /** The cause may be a store that did not answer once. The data that is offered instead has fewer writes. */
+    private static final Fix TRY_AGAIN = Fix.of("correct that, and run this command again");
+
     private final DataRanking ranking;
     private final Intent intent;
     private final Inventory inventory;
@@ -87,7 +90,9 @@ final class Losses {
         return new Loss(
                 mayArrive ? Need.ACCEPTED_LOSS : Need.USABLE_DATA,
                 flaw.why().text(),
-                flaw.why().fix());
+                flaw.kind() == Finding.Flaw.Kind.FAILED && flaw.why().fix().isEmpty()
+                        ? TRY_AGAIN
+                        : flaw.why().fix());
     }
 
     private static Loss earlierSnapshot(String why) {
@@ -257,7 +262,8 @@ final class Losses {
         } else if (stop.isPresent() && intent instanceof Intent.Latest) {
             end = changes.map(it -> new Loss(
                     it.losesRecorded() ? Need.CONFIRMATION : Need.NOTHING,
-                    "the recorded changes end at revision " + it.revision() + ", because " + stop.get()));
+                    "the recorded changes end at revision " + it.revision() + ", because " + stop.get(),
+                    it.losesRecorded() ? TRY_AGAIN : Fix.NONE));
         }
         return Stream.concat(end.stream(), suspect);
     }

@@ -460,6 +460,21 @@ class ChoiceTest {
                         .revision());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterAFailedReadTheFirstStepIsToTryAgainAndNotToTakeOlderData(boolean ofChanges) {
+        Candidate snapshot = snapshot(20);
+        if (ofChanges) {
+            findings.add(new Finding.Continuation(
+                    snapshot, 20, Optional.empty(), Optional.of("timed out"), true, List.of()));
+        } else {
+            String replay = continued(snapshot, 30, T0).name();
+            findings.add(new Finding.Flaw(replay, Finding.Flaw.Kind.FAILED, Problem.of("timed out")));
+        }
+
+        assertTrue(refusal().toString().contains("run this command again. Or restore s20"), refusal()::toString);
+    }
+
     @Test
     void theDataOfANodeIsOfferedIfTheOnlySnapshotBeforeAMomentIsDamaged() {
         damage(snapshot(10));
