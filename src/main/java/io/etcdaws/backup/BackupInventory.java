@@ -170,7 +170,7 @@ public record BackupInventory(Backup backup) {
                 changes);
     }
 
-    /** The same by the names of the files alone. The command that is advised for it checks them. */
+    /** How far the changes lead from a snapshot, judged by the names of their files. The advised command checks their content. */
     private Finding.Continuation listed(Candidate snapshot) throws IOException {
         AtomicReference<Candidate> reached = new AtomicReference<>(snapshot);
         backup.changesOf(snapshot.version().cluster().orElseThrow())

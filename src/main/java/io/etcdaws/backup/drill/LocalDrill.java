@@ -40,7 +40,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
         return run(new Backup(snapshots), snapshot, Optional.of(seen));
     }
 
-    /** The same without the comparison. The checksum and the recorded hash are still checked. */
+    /** Runs a drill that does not compare the keys with a cluster. The checksum and the recorded hash are still checked. */
     public String withoutCluster(Snapshots snapshots, Snapshot snapshot) throws IOException, Skipped {
         return run(new Backup(snapshots), snapshot, Optional.empty());
     }

@@ -121,7 +121,7 @@ final class Chooser {
                 inventory = inventory.withRecovered(data);
             });
         } catch (IOException e) {
-            // It still counts as hidden.
+            // The inventory still has this snapshot as hidden.
         }
     }
 

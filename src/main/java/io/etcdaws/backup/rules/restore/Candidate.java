@@ -95,7 +95,7 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         return new Candidate(path, OWN, Kind.DATABASE, version, List.of());
     }
 
-    /** The same snapshot, found in the location of a group. Its members may serve on: a copy of their data does not replace them. */
+    /** This snapshot as data that was found at the URL of a group. Its members may serve on: a copy of their data does not replace them. */
     public Candidate ofGroup(String group) {
         return new Candidate(name, description + " of group " + group, Kind.GIVEN, version, List.of());
     }
@@ -105,7 +105,7 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         return new Candidate(url, description, kind, version, members);
     }
 
-    /** The same, after its file was read. */
+    /** This data with the revision that was read from its file. */
     public Candidate at(long revision) {
         return new Candidate(
                 name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members);

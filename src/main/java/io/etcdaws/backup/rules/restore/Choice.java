@@ -156,7 +156,7 @@ public final class Choice {
                 .map(cluster -> shownOf(cluster, data));
     }
 
-    /** The same for the data of this node, whose cluster may be another one, and may have served although etcd was stopped or hung before. */
+    /** The newest data that this node may give up. Its cluster may differ from that of the {@link #limit}, and may have served since the plan. */
     public Optional<RevisionLimit> ownLimit(Candidate data) {
         return inventory()
                 .group()

@@ -43,7 +43,7 @@ public final class DataRanking {
         return inventory;
     }
 
-    /** Usable or not. */
+    /** The ranked data, including what cannot be used. */
     List<Candidate> all() {
         return all;
     }
@@ -127,7 +127,7 @@ public final class DataRanking {
                 .toList();
     }
 
-    /** How far they are read. For data that cannot be used, the changes after an earlier snapshot stand in. */
+    /** The moment up to which recorded changes are read. For data that cannot be used, the changes after an earlier snapshot stand in. */
     public Moment continuedUntil() {
         return intent instanceof Intent.Latest || intent instanceof Intent.AtMoment
                 ? intent.until()

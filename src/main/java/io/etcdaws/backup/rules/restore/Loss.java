@@ -34,7 +34,7 @@ public record Loss(Need need, String text, Fix remedy) {
         return new Loss(Need.NOTHING, text);
     }
 
-    /** For a plan. */
+    /** This loss as a line of a plan. */
     public String line() {
         Fix sentence = Fix.of(Character.toUpperCase(text.charAt(0)) + text.substring(1));
         return (need == Need.NOTHING ? sentence.then(remedy) : sentence).toString();

@@ -46,7 +46,7 @@ public record RestoreCall(
         return new RestoreCall(source, Moment.LATEST, Optional.empty(), false, false, Optional.empty());
     }
 
-    /** The same for other data, whose loss nobody has accepted. */
+    /** This command for other data, whose loss nobody has accepted. */
     public RestoreCall withData(String otherSource, Moment otherMoment) {
         return new RestoreCall(otherSource, otherMoment, asOf, replace, false, exportTo);
     }
@@ -85,7 +85,7 @@ public record RestoreCall(
         return source + until.asOption() + asOf.map(time -> " --as-of " + time).orElse("");
     }
 
-    /** The same with the times of such a {@link #data note}. */
+    /** This command with the times in the {@link #data note} of an interrupted restore. */
     public RestoreCall withTimesOf(String note) {
         return at(timeAfter("--at", note).map(Moment::at).orElse(until)).readingAsOf(timeAfter("--as-of", note));
     }

@@ -58,12 +58,12 @@ public record Terms(RestoreCall call, boolean asks, boolean goesBack) {
         return !call.isLatest() || !call.until().isLatest() || goesBack;
     }
 
-    /** The same command for later. With a plain {@code latest}, {@code --replace} would go back in time if the cluster serves by then. */
+    /** The command to advise for a later run. With a plain {@code latest}, {@code --replace} would go back in time if the cluster serves by then. */
     public RestoreCall again() {
         return call.replacing(call.replace() && wantOlderData());
     }
 
-    /** The same, but a restore that is under way on this node can only be changed with {@code --replace}. */
+    /** The command to advise in a group. It keeps {@code --replace} if a restore is under way on this node, because only that changes it. */
     RestoreCall again(Optional<Observation> group) {
         boolean underWayHere = group.filter(seen -> seen.tag()
                         .flatMap(ClusterTag::restore)

@@ -6,7 +6,7 @@ import java.util.List;
 public interface KeySet {
     boolean contains(Key key);
 
-    /** They have all keys of the set, and perhaps others. They are sorted, and do not overlap. */
+    /** Ranges that contain all keys of the set, and perhaps others. They are sorted, and do not overlap. */
     List<Selection.Range> ranges();
 
     /** How a command line names them. */

@@ -19,7 +19,7 @@ public record UndoCall(KeySet keys, Optional<Long> revision, boolean deletesNew,
         }
     }
 
-    /** The same, but it only shows its plan. */
+    /** This command with {@code --dry-run}, so that it only shows its plan. */
     public UndoCall asDryRun() {
         return new UndoCall(keys, revision, deletesNew, true);
     }
