@@ -224,7 +224,7 @@ class RebuildIT extends WholeProgramTest {
 
         awaitSaid(sick, "so etcd tries to run with it");
         String data = doctor(sick, "data");
-        assertTrue(data.matches("FAIL  data: the data on this node is damaged .* snapshot restore latest"), data);
+        assertTrue(data.matches("(?s)FAIL  data: the data on this node is damaged .* snapshot restore latest"), data);
         assertNothingWasRebuilt(live);
     }
 
@@ -274,11 +274,10 @@ class RebuildIT extends WholeProgramTest {
         Awaitility.await(text).until(() -> ProgramLogs.messages(node).anyMatch(line -> line.contains(text)));
     }
 
+    /** The results of a check. An advised command continues its result on an indented line. */
     private static String doctor(LabNode node, String check) {
-        return node.run("doctor")
-                .stdout()
-                .lines()
-                .filter(line -> line.contains("  " + check + ": "))
+        return Stream.of(node.run("doctor").stdout().split("\n(?! )"))
+                .filter(result -> result.contains("  " + check + ": "))
                 .collect(Collectors.joining("\n"));
     }
 

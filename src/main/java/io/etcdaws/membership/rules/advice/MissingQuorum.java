@@ -141,7 +141,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                 .filter(it -> !it.state().terminal()
                         && seen.etcdOn(it).flatMap(PeerState::reportedCluster).isEmpty())
                 .toList();
-        Fix first = down.isEmpty() ? Fix.of("etcd already runs on the other nodes") : NodeFault.toBringBack(down, seen);
+        Fix first = down.isEmpty() ? Fix.NONE : NodeFault.toBringBack(down, seen);
         return first.then(last.after("if the others cannot have a quorum without this node, "));
     }
 }
