@@ -149,7 +149,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
     }
 
     private static Advice awaitAdvice(LabNode node, String beforeCommand) {
-        Pattern advice = Pattern.compile("log ends at entry (\\d+).*" + beforeCommand + ": (rm \\S+entry)");
+        Pattern advice = Pattern.compile("(?s)log ends at entry (\\d+).*" + beforeCommand + ":\n  (rm \\S+entry)");
         MatchResult found = Awaitility.await("the advice")
                 .until(
                         () -> ProgramLogs.messages(node)
