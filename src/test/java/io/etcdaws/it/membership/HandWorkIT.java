@@ -206,7 +206,7 @@ class HandWorkIT extends WholeProgramTest {
                 node.run("pause", "--for", "40s", "--timeout", "25s"));
         old.onceSucceeds();
         group.aws().failApis(action -> action.equals("CreateOrUpdateTags") ? Outage.SERVER_ERROR : Outage.NONE);
-        assertEnds(5, "). Run this again", node.run("pause"));
+        assertEnds(5, "). To fix: run this again", node.run("pause"));
         awaitSaid(node, "the pause is over");
     }
 }
