@@ -81,7 +81,7 @@ ALL = [
     java("faults", "membership", "BadDiskIT FailureIT FaultIT HandOverIT", needs_root=True),
     java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
     java("restore-bad-day", "backup", "BadDayRestoreIT"),
-    java("restore-advice", "backup", "RestoreAdviceIT BackupConfigurationsIT"),
+    java("restore-advice", "backup", "RestoreAdviceIT BackupConfigurationsIT EarlierGroupIT"),
     java("advised-restore", "backup health", "AdvisedRestoreIT"),
     java("recording", "backup", "ContinuousBackupIT"),
     java("replay", "backup", "ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
