@@ -3,6 +3,9 @@ package io.etcdaws.released;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -42,6 +45,8 @@ public final class Specimens {
             entry(long.class, List.of(1L)),
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),
+            entry(ShellCommand.class, List.of(OwnCommand.STATUS)),
+            entry(RestoreCall.class, List.of(RestoreCall.of(RestoreCall.LATEST))),
             entry(Instant.class, List.of(Instant.EPOCH)),
             entry(Duration.class, List.of(Duration.ofSeconds(1))),
             // Some formats of the peers file cannot contain a space.

@@ -244,7 +244,7 @@ final class CommandLineTest {
 
         assertTrue(hint.startsWith("etcd-aws: "), hint);
         assertTrue(hint.contains(words), hint);
-        assertTrue(hint.matches(".* \\(see etcd-aws [a-z -]*--help\\)"), hint);
+        assertTrue(hint.matches(".* \\(see etcd-aws [a-z -]*--help\\)(\\. To fix: .*:\n  etcd-aws .*)?"), hint);
     }
 
     @Test
@@ -311,12 +311,12 @@ final class CommandLineTest {
         return program.results();
     }
 
-    /** The only line of output, which is on standard error. */
+    /** The only line of output, which is on standard error. An advised command may follow on its own line. */
     private String refusal(String line) {
         assertEquals(ExitCode.CONFIGURATION, program.run(line));
         assertEquals("", program.results());
         String text = program.errors();
-        assertEquals(1, text.lines().count(), text);
+        assertEquals(1, text.lines().filter(it -> !it.startsWith("  etcd-aws ")).count(), text);
         return text.stripTrailing();
     }
 }

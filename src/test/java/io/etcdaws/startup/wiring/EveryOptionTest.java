@@ -98,7 +98,7 @@ final class EveryOptionTest {
             restore latest                                         | did you mean snapshot restore?
             version                                                | did you mean --version?
             help plna                                              | did you mean plan?
-            snapshot restore c1/2026-12-17T120000Z --at 2026-12-17T12:30:00+01:00 --yes | run: etcd-aws snapshot restore latest --at 2026-12-17T11:30:00Z (
+            snapshot restore c1/2026-12-17T120000Z --at 2026-12-17T12:30:00+01:00 --yes | run: etcd-aws snapshot restore latest --at 2026-12-17T11:30:00Z
             snapshot export c1/2026-12-17T120000Z a.db --revision 7 | run: etcd-aws snapshot export latest a.db --revision 7
             snapshot export c1/2026-12-17T120000Z a.db --revision 7@c1 | run: etcd-aws snapshot export latest a.db --revision 7@c1
             snapshot restore latest --revision 7@c1/2026           | 'c1/2026' is not a cluster's id
@@ -110,7 +110,8 @@ final class EveryOptionTest {
         program.environment.put("ETCD_AWS_CHANGES_RETENTION", "1M");
 
         assertEquals(ExitCode.CONFIGURATION, program.run(line));
-        assertTrue(program.errors().contains(advice), program.errors());
+        String printed = advice.replaceFirst("^run: (.*)", "run:\n  $1\n");
+        assertTrue(program.errors().contains(printed), program.errors());
     }
 
     @ParameterizedTest
@@ -122,10 +123,6 @@ final class EveryOptionTest {
         assertEquals(ExitCode.CONFIGURATION, program.run(""));
         assertEquals(
                 interactive,
-                program.errors()
-                        .lines()
-                        .findFirst()
-                        .orElseThrow()
-                        .matches(".*periodic mode.*etcd-aws status.*etcd-aws help"));
+                program.errors().matches("(?s)etcd-aws: starting periodic mode[^\n]*\n  etcd-aws status\n.*"));
     }
 }
