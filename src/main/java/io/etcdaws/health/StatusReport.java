@@ -13,6 +13,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.MemberId;
@@ -87,12 +88,21 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
 
     private record ShownPause(String by, Instant until, String reason) {}
 
+    private record ShownRecovery(
+            Instant at, String source, long revision, Instant completeUntil, Instant lostAt, String text) {
+        static ShownRecovery of(Recovery it) {
+            return new ShownRecovery(
+                    it.at(), Describe.name(it.source()), it.revision(), it.completeUntil(), it.lostAt(), it.describe());
+        }
+    }
+
     private record Result(
             boolean ok,
             ClusterVerdict.Shown verdict,
             String group,
             List<Row> nodes,
             ShownBackup backup,
+            @Nullable ShownRecovery recovery,
             @Nullable ShownPause pause,
             @Nullable Routing proxy,
             List<Problem> problems) {}
@@ -110,6 +120,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
                         .map(this::row)
                         .toList(),
                 backup(),
+                seen.recovery().map(ShownRecovery::of).orElse(null),
                 seen.pause()
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
@@ -193,6 +204,9 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
             lines.addAll(lines(result.proxy()));
         }
         lines.addAll(List.of("", "Backup: " + result.backup().text()));
+        if (result.recovery() != null) {
+            lines.add("Recovered automatically " + result.recovery().text());
+        }
         if (!result.problems().isEmpty()) {
             lines.addAll(List.of("", "Needs attention:"));
         }

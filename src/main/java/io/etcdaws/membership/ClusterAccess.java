@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -51,13 +52,15 @@ public final class ClusterAccess {
     /** Added to the timeout of a request, so that the inquirer's own limit comes first. Only the inquirer can say what took the time. */
     private static final Duration MARGIN = Duration.ofDays(1);
 
+    /** Several sessions may share an actor system. */
+    private static final AtomicLong STARTS = new AtomicLong();
+
     private final Session session;
     private final Settings settings;
     private final HttpEtcdClient client;
     private boolean hasCredentials;
     private @Nullable AwsGroupSource aws;
     private @Nullable Running running;
-    private int starts;
     private Optional<Observation> last = Optional.empty();
 
     private ClusterAccess(Session session) {
@@ -95,9 +98,8 @@ public final class ClusterAccess {
         CompletableFuture<RunResult> failure = new CompletableFuture<>();
         Behavior<Inquirer.Command> behavior = Assembly.of(settings, any -> client, RoundListener.NONE, conditions)
                 .inquirer(observing, failure);
-        starts++;
         ActorRef<Inquirer.Command> inquirer =
-                session.system().systemActorOf(behavior, "inquirer-" + starts, Props.empty());
+                session.system().systemActorOf(behavior, "inquirer-" + STARTS.incrementAndGet(), Props.empty());
         session.atEnd(() -> inquirer.tell(new Inquirer.Stop()));
         return new Running(inquirer, failure);
     }

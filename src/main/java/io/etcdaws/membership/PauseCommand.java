@@ -43,7 +43,7 @@ public final class PauseCommand implements Change<PauseRequest> {
     public Usage usage() {
         return Usage.of(
                         "pause",
-                        "Keep all nodes from removing, rebuilding, defragmenting or restarting members, and from moving the leadership.")
+                        "Keep all nodes from removing, rebuilding, defragmenting or restarting members, from moving the leadership, and from an automatic recovery.")
                 .withDetails(
                         "Backups and your own commands go on, and instances that AWS terminates still leave. A new pause replaces the last one.")
                 .withOptions(

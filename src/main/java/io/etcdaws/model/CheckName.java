@@ -19,6 +19,7 @@ public enum CheckName {
     SNAPSHOTS,
     CHANGES,
     RESTORE_DRILL,
+    RECOVERY,
     PERIODIC_MODE,
     JOBS,
     BUCKET,

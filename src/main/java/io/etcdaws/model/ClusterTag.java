@@ -5,6 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,8 +20,14 @@ import java.util.stream.Stream;
  * @param replaced the clusters whose data must not be used any more, the latest first
  * @param forming whether the cluster has not served yet
  * @param restore the restore that is under way; the cluster is then forming, too
+ * @param recovery present if the cluster comes from an automatic recovery
  */
-public record ClusterTag(String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
+public record ClusterTag(
+        String cluster,
+        List<String> replaced,
+        boolean forming,
+        Optional<PendingRestore> restore,
+        Optional<Recovery> recovery) {
     private static final String FORMING = "forming ";
     private static final String RESTORING = "restoring ";
     private static final String REPLACING = "replacing ";
@@ -91,20 +98,32 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         }
     }
 
-    /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all, then the wanted data of a restore, and then its limit. */
+    /**
+     * The oldest of the replaced clusters are forgotten if a tag cannot hold them all, then the wanted data of a restore, then the record of
+     * its recovery, and then its limit.
+     */
     public ClusterTag {
         List<String> kept = new ArrayList<>(
                 replaced.stream().distinct().filter(old -> !old.equals(cluster)).toList());
-        while (kept.size() > 1 && text(cluster, kept, forming, restore).length() > LONGEST) {
+        while (kept.size() > 1
+                && text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
             kept.remove(kept.size() - 1);
         }
         replaced = List.copyOf(kept);
-        if (restore.isPresent() && text(cluster, kept, forming, restore).length() > LONGEST) {
+        if (text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
             restore = restore.map(it -> it.wanting(Optional.empty()));
         }
-        if (restore.isPresent() && text(cluster, kept, forming, restore).length() > LONGEST) {
+        if (text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
+            recovery = Optional.empty();
+        }
+        if (text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
             restore = restore.map(it -> it.with(Optional.empty()));
         }
+    }
+
+    /** For a cluster that does not come from an automatic recovery. */
+    public ClusterTag(String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
+        this(cluster, replaced, forming, restore, Optional.empty());
     }
 
     /** The tag of a first cluster. */
@@ -134,7 +153,8 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
                 : List.of(text.substring(at + REPLACES.length()).strip().split("\\p{javaWhitespace}+"));
         List<String> replaced = words.stream()
                 .filter(it -> RevisionLimit.parse(it).isEmpty()
-                        && WantedData.parse(it).isEmpty())
+                        && WantedData.parse(it).isEmpty()
+                        && !Recovery.isWord(it))
                 .toList();
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
@@ -147,12 +167,20 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
                             .flatMap(word -> WantedData.parse(word).stream())
                             .findFirst()));
             if (restore.isPresent()) {
-                return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);
+                return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore)
+                        .withRecoveryIn(words);
             }
         }
         boolean forming = present.startsWith(FORMING);
         return new ClusterTag(
-                forming ? present.substring(FORMING.length()) : present, replaced, forming, Optional.empty());
+                        forming ? present.substring(FORMING.length()) : present, replaced, forming, Optional.empty())
+                .withRecoveryIn(words);
+    }
+
+    private ClusterTag withRecoveryIn(List<String> words) {
+        return withRecovery(words.stream()
+                .flatMap(word -> Recovery.parse(word, cluster).stream())
+                .findFirst());
     }
 
     /** Whether it gives the cluster's id, and not a name that an operator wrote. */
@@ -204,11 +232,19 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
      * short.
      */
     public ClusterTag withFenced(InstanceId instance, Group group) {
-        return new ClusterTag(cluster, replaced, forming, restore.map(it -> {
+        return changingRestore(it -> {
             Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
             return new PendingRestore(
                     it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace(), it.limit(), it.wanted());
-        }));
+        });
+    }
+
+    private ClusterTag changingRestore(UnaryOperator<PendingRestore> change) {
+        return new ClusterTag(cluster, replaced, forming, restore.map(change), recovery);
+    }
+
+    public ClusterTag withRecovery(Optional<Recovery> other) {
+        return new ClusterTag(cluster, replaced, forming, restore, other);
     }
 
     /** The limit of the restore that is under way. */
@@ -217,11 +253,11 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
     }
 
     public ClusterTag withLimit(Optional<RevisionLimit> limit) {
-        return new ClusterTag(cluster, replaced, forming, restore.map(it -> it.with(limit)));
+        return changingRestore(it -> it.with(limit));
     }
 
     public ClusterTag withWanted(Optional<WantedData> wanted) {
-        return new ClusterTag(cluster, replaced, forming, restore.map(it -> it.wanting(wanted)));
+        return changingRestore(it -> it.wanting(wanted));
     }
 
     /** With an instance whose data is newer than the restore may replace. */
@@ -231,22 +267,28 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
 
     /** The tag after a cluster has started to serve. It may differ from the one that was forming. */
     public ClusterTag served(ClusterId serving) {
-        return new ClusterTag(serving.toString(), replaced, false, Optional.empty());
+        return new ClusterTag(
+                serving.toString(), replaced, false, Optional.empty(), recovery.filter(any -> names(serving)));
     }
 
     /** The tag's value. */
     @Override
     public String toString() {
-        return text(cluster, replaced, forming, restore);
+        return text(cluster, replaced, forming, restore, recovery);
     }
 
     private static String text(
-            String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
+            String cluster,
+            List<String> replaced,
+            boolean forming,
+            Optional<PendingRestore> restore,
+            Optional<Recovery> recovery) {
         String state = restore.map(it -> it.replace() ? REPLACING : RESTORING).orElse(forming ? FORMING : "");
         List<String> words = new ArrayList<>(replaced);
         // Earlier versions take the first word for the predecessor, and drop the last words of a long tag.
         restore.flatMap(PendingRestore::wanted)
                 .ifPresent(wanted -> words.add(Math.min(1, words.size()), wanted.toString()));
+        recovery.ifPresent(it -> words.add(Math.min(1, words.size()), it.wordFor(cluster)));
         restore.flatMap(PendingRestore::limit)
                 .ifPresent(limit -> words.add(Math.min(1, words.size()), limit.toString()));
         return state

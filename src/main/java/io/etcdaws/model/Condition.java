@@ -84,6 +84,8 @@ public record Condition(Kind kind, Problem problem) {
         DRILL_FAILED(CheckName.RESTORE_DRILL),
         /** A drill is due, and this node cannot complete it. */
         DRILL_SKIPPED(CheckName.RESTORE_DRILL),
+        /** The cluster is down. The automatic recovery is about to begin, or waits. */
+        AUTOMATIC_RECOVERY(CheckName.RECOVERY),
         /** The last work of a background job has failed. */
         JOB_FAILED(CheckName.JOBS),
         /** The work of a background job has passed its deadline. */

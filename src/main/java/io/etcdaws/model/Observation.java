@@ -149,6 +149,11 @@ public record Observation(
         return group.clusterTag();
     }
 
+    /** The automatic recovery that the group's cluster comes from, once that cluster has served. */
+    public Optional<Recovery> recovery() {
+        return tag().filter(it -> it.restore().isEmpty()).flatMap(ClusterTag::recovery);
+    }
+
     public Optional<Pause> pause() {
         return continuity.pause();
     }

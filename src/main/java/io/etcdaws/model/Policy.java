@@ -53,6 +53,24 @@ public record Policy(
         LEARNER
     }
 
+    public Policy withoutPeriodicRules() {
+        return new Policy(
+                role,
+                joinAs,
+                stableMargin,
+                removeAfter,
+                confirmAfter,
+                rebuilds,
+                peerScheme,
+                peerPort,
+                givenUp,
+                overrulesTag,
+                clusterToken,
+                uniqueToken,
+                restoreFrom,
+                Optional.empty());
+    }
+
     public PeerUrl peerUrl(Address address) {
         return PeerUrl.of(peerScheme, address, peerPort);
     }

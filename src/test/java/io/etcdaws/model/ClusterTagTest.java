@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.etcd.ClusterId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -116,5 +117,48 @@ class ClusterTagTest {
         }
         assertTrue(tag.toString().length() <= 256, tag.toString());
         assertEquals(tag, ClusterTag.parse(tag.toString()));
+    }
+
+    private static final Instant NIGHT = Instant.parse("2026-12-31T03:15:00Z");
+    private static final Optional<Recovery> RECOVERY = Optional.of(new Recovery(
+            NIGHT, Recovery.Source.BACKUP, 1798449046565003L, NIGHT.minusSeconds(180), NIGHT.minusMillis(171_500)));
+
+    @Test
+    void keepsTheRecordOfARecoveryFromTheRestoreUntilAnotherClusterServes() {
+        ClusterTag restoring = ClusterTag.parse("restoring 3652a771ba13047f on i-0000000a replaces c1")
+                .withRecovery(RECOVERY);
+        ClusterTag served = ClusterTag.parse(restoring.toString()).served(ClusterId.parseHex("3652a771ba13047f"));
+
+        assertEquals(RECOVERY, ClusterTag.parse(served.toString()).recovery());
+        assertEquals(List.of("c1"), ClusterTag.parse(served.toString()).replaced());
+        assertEquals(
+                "at 2026-12-31T03:15:00Z, with revision 1798449046565003 from the backup. Writes since 2026-12-31T03:12:00Z may be lost."
+                        + " The quorum was terminated 9 s later",
+                served.recovery().orElseThrow().describe());
+        assertEquals("c1", restoring.served(new ClusterId(0xc1)).toString());
+    }
+
+    @Test
+    void ignoresTheRecordOfARecoveryThatAnEarlierVersionHasPassedOnToAnotherCluster() {
+        String word = ClusterTag.parse("3652a771ba13047f replaces c1")
+                .withRecovery(RECOVERY)
+                .toString()
+                .split(" ", -1)[3];
+
+        ClusterTag later = ClusterTag.parse("restoring c3 on i-0000000a replaces 3652a771ba13047f c1 " + word);
+
+        assertEquals(Optional.empty(), later.recovery());
+        assertEquals(List.of("3652a771ba13047f", "c1"), later.replaced());
+    }
+
+    @Test
+    void hasRoomForTheRecordAndTheLimitOfARecoveryOfFiveInstances() {
+        String fenced = " i-0123456789abcdef1 i-0123456789abcdef2 i-0123456789abcdef3 i-0123456789abcdef4";
+        ClusterTag tag = ClusterTag.parse("restoring 3652a771ba13047f on i-0123456789abcdef0 fenced" + fenced
+                        + " replaces bf00ca05c6e70413 bf00ca05c6e70413@1798449046565003 data:latest")
+                .withRecovery(RECOVERY);
+
+        assertEquals(RECOVERY, ClusterTag.parse(tag.toString()).recovery());
+        assertTrue(tag.limit().isPresent());
     }
 }

@@ -4,6 +4,10 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
+import io.etcdaws.backup.rules.recovery.Recovering;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
@@ -87,7 +91,23 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
         Restore.Target target = Restore.Target.toReplace(session.settings());
         Restore restore = new Restore(RestorePorts.of(session), EtcdTool.find(), target, request);
         session.atEnd(restore);
-        return new Plan(restore, restore.plan());
+        RestorePlan steps = restore.plan();
+        warnOfRecovery(session);
+        return new Plan(restore, steps);
+    }
+
+    /** No node can see a restore before it has tagged the group. */
+    private static void warnOfRecovery(Session session) {
+        ClusterAccess.of(session)
+                .lastSeen()
+                .filter(seen -> session.settings().recoverAfter().isPresent()
+                        && !session.invocation().has(YES))
+                .filter(seen -> Recovering.isDown(seen) && seen.pause().isEmpty())
+                .ifPresent(any -> session.terminal()
+                        .errors()
+                        .println(Fix.of(
+                                "The automatic recovery may begin while you read this plan. To prevent that, pause the group",
+                                OwnCommand.PAUSE)));
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.List;
 /** A directory in which a drill may work. */
 record DrillPlace(Path directory, boolean onEtcdsDisk) {
 
-    /** The directory for temporary files, or else etcd's data directory. The unit of periodic mode may only read the latter. */
+    /** The directory for temporary files, or else etcd's data directory. */
     static DrillPlace find(long size, Path temporary, Path dataDirectory) throws IOException, Drill.Skipped {
         DrillPlace usual = new DrillPlace(temporary, false);
         for (DrillPlace place : List.of(usual, new DrillPlace(dataDirectory, true))) {

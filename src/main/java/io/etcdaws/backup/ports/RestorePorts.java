@@ -136,12 +136,16 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     }
 
     public static RestorePorts of(Session session) throws CredentialsException {
+        return of(session, new OperatorTerminal(session));
+    }
+
+    public static RestorePorts of(Session session, Operator operator) throws CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         return new RestorePorts(
                 new LiveGroup(cluster),
                 new LivePeers(cluster, cluster.client()),
                 BackupAccess.of(session),
                 new LocalMachine(new StartLock(session.settings().peersFile().path()), cluster.client()),
-                new OperatorTerminal(session));
+                operator);
     }
 }

@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
@@ -36,6 +37,7 @@ final class Fencing {
     private final EtcdTool tool;
     private Optional<RevisionLimit> limit = Optional.empty();
     private Optional<WantedData> wanted = Optional.empty();
+    private Optional<Recovery> recovery = Optional.empty();
 
     Fencing(GroupWatch group, RestoredData data, EtcdTool tool) {
         this.group = group;
@@ -45,7 +47,9 @@ final class Fencing {
         this.tool = tool;
     }
 
-    void begin(ClusterId restored, RestorePlan.Begin plan, Observation seen) throws CommandFailed, IOException {
+    void begin(ClusterId restored, RestorePlan.Begin plan, Optional<Recovery> automatic, Observation seen)
+            throws CommandFailed, IOException {
+        recovery = automatic;
         limit = plan.choice().limit(plan.data());
         wanted = plan.choice().wanted(plan.data());
         claim(restored, seen);
@@ -55,6 +59,21 @@ final class Fencing {
     void resume(Observation seen) {
         limit = seen.tag().flatMap(ClusterTag::limit);
         wanted = seen.tag().flatMap(ClusterTag::restore).flatMap(ClusterTag.PendingRestore::wanted);
+        recovery = seen.tag().flatMap(ClusterTag::recovery);
+    }
+
+    /** Empty if an operator has begun the restore. */
+    Optional<Recovery> recovery() {
+        return recovery;
+    }
+
+    /** Tags the group with the restored cluster, which serves. */
+    void complete(ClusterId restored, Observation seen) throws CommandFailed {
+        Optional<Recovery> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
+        ports.aws()
+                .writeTag(
+                        Restoring.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),
+                        seen);
     }
 
     /** Returns when the restored cluster may start. The old data of this node must be set aside. */
@@ -76,7 +95,8 @@ final class Fencing {
                     .writeTag(
                             Restoring.tag(restored, seen, request.replace())
                                     .withLimit(limit)
-                                    .withWanted(wanted),
+                                    .withWanted(wanted)
+                                    .withRecovery(recovery),
                             seen);
         } catch (CommandFailed e) {
             Terms terms = new Terms(
@@ -104,6 +124,10 @@ final class Fencing {
                 case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
                 case MUST_WAIT -> "these nodes to set their data aside: " + instances;
                 case OVERTAKEN -> {
+                    if (Restoring.goesFirst(recovery, seen)) {
+                        claim(restored, seen);
+                        yield "the automatic recovery on " + instances + " to give way";
+                    }
                     if (start.givesWayAfter(answers, soFar, request.timeout())) {
                         throw new CommandFailed(
                                 ExitCode.REFUSED,

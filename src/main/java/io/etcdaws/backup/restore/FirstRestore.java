@@ -5,6 +5,7 @@ import io.etcdaws.backup.rules.restore.NewGroup;
 import io.etcdaws.backup.snapshot.BootstrapMark;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
@@ -97,7 +98,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
         }
 
         @Override
-        public void beforePlacing(ClusterId restored) throws CommandFailed, IOException {
+        public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
             if (!new BootstrapMark(own.group()).write(restored, source)) {
                 throw new CommandFailed(
                         ExitCode.REFUSED, "this group has restored a backup before", NewGroup.toRestoreByHand(source));

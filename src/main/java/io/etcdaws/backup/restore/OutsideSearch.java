@@ -14,32 +14,41 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Asks EC2 and the old members whether any of them is outside the group. {@link OutsideMembers} decides. */
 record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory) {
 
-    /** Fails if they could keep the old cluster running. Returns those that have data of the same cluster as the chosen data. */
-    List<Finding.Outsider> find(Candidate chosen, Observation seen) throws CommandFailed {
-        Optional<ClusterId> replaced = inventory.newestCluster();
-        Optional<ClusterId> restored = chosen.version().cluster();
-        if (replaced.isPresent() && !replaced.equals(restored)) {
-            membersOf(replaced.get(), seen);
+    /**
+     * Fails if they could keep the old cluster running. Returns those that have data of the same cluster as the chosen data, and whether the
+     * old cluster is terminated.
+     */
+    List<Finding> find(Candidate chosen, Observation seen) throws CommandFailed {
+        List<Finding> findings = new ArrayList<>();
+        for (ClusterId cluster : Stream.concat(inventory.newestCluster().stream(), chosen.version().cluster().stream())
+                .distinct()
+                .toList()) {
+            List<OutsideMembers> lists = listsOf(cluster, seen);
+            if (OutsideMembers.showTermination(lists)) {
+                findings.add(new Finding.Terminated(cluster));
+            }
+            lists.stream()
+                    .filter(any -> chosen.version().isOf(cluster))
+                    .flatMap(it -> it.found().stream().map(Candidate.KnownMember::address))
+                    .distinct()
+                    .sorted()
+                    .forEach(it -> findings.add(
+                            new Finding.Outsider(cluster, it, ports.peers().revision(it))));
         }
-        return restored.isEmpty()
-                ? List.of()
-                : membersOf(restored.get(), seen).stream()
-                        .map(it -> new Finding.Outsider(
-                                restored.get(), it, ports.peers().revision(it)))
-                        .toList();
+        return findings;
     }
 
-    private Set<Address> membersOf(ClusterId cluster, Observation seen) throws CommandFailed {
+    private List<OutsideMembers> listsOf(ClusterId cluster, Observation seen) throws CommandFailed {
         List<List<Candidate.KnownMember>> lists =
                 inventory.listing(cluster).stream().map(this::membersIn).toList();
         List<Candidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
@@ -51,13 +60,13 @@ record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory)
         Set<InstanceId> ids = OutsideMembers.toLookUp(all, seen);
         Map<InstanceId, Instance> instances =
                 ids.isEmpty() ? Map.of() : ports.aws().lookUp(ids, seen);
-        Set<Address> found = new TreeSet<>();
-        for (List<Candidate.KnownMember> list : lists) {
-            OutsideMembers outside = new OutsideMembers(cluster, list, answers, instances, seen);
-            GroupWatch.refuse(outside.refusal());
-            outside.found().forEach(it -> found.add(it.address()));
+        List<OutsideMembers> outside = lists.stream()
+                .map(list -> new OutsideMembers(cluster, list, answers, instances, seen))
+                .toList();
+        for (OutsideMembers list : outside) {
+            GroupWatch.refuse(list.refusal());
         }
-        return found;
+        return outside;
     }
 
     private List<Candidate.KnownMember> membersIn(Candidate listing) {

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.Loss;
@@ -13,8 +14,10 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Node;
@@ -123,14 +126,22 @@ public final class Restore implements Closeable {
     }
 
     /** Further conditions of a restore. Each ends it with an exception. */
-    interface Gate {
+    public interface Gate {
         Gate OPEN = new Gate() {};
 
         /** Is called before a new plan, and again just before the tag is written. */
         default void beforeBeginning(Observation seen) throws CommandFailed, IOException {}
 
+        /** Is called instead if an interrupted restore is to be finished. */
+        default void beforeResuming(Observation seen) throws CommandFailed {}
+
+        /** Is called when the data is chosen, and again just before the tag is written. The tag gets the result. */
+        default Optional<Recovery> admit(Choice choice, Candidate data, Observation seen) throws CommandFailed {
+            return Optional.empty();
+        }
+
         /** Is called when all nodes have confirmed, and before the restored data can serve. */
-        default void beforePlacing(ClusterId restored) throws CommandFailed, IOException {}
+        default void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {}
     }
 
     private final RestorePorts ports;
@@ -146,12 +157,12 @@ public final class Restore implements Closeable {
         this(ports, tool, target, request, Gate.OPEN);
     }
 
-    Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) {
+    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) {
         this.gate = gate;
         this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
-        this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request);
+        this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request, gate);
         this.group = new GroupWatch(ports, request);
         this.fencing = new Fencing(group, data, tool);
         this.request = request;
@@ -168,12 +179,19 @@ public final class Restore implements Closeable {
         Optional<ClusterId> underWay =
                 placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, goesBack, seen)));
         if (underWay.isPresent() && (namesTaggedData(seen) || isSameRequest())) {
+            gate.beforeResuming(seen);
             return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
         }
         GroupWatch.refuse(Restoring.mayBegin(seen, request.replace()));
         gate.beforeBeginning(seen);
         requireSameTimes();
         return planner.plan(seen);
+    }
+
+    /** What the gate says about the data that a new plan would choose. It fetches no snapshot. */
+    public Optional<Recovery> foresee() throws CommandFailed, IOException {
+        data.requireOwner();
+        return planner.choose(group.requireMayBegin()).recovery();
     }
 
     /** A relative time has moved since a run that cannot be finished. Only the operator knows which of the two is meant. */
@@ -214,6 +232,12 @@ public final class Restore implements Closeable {
             finish(plan.cluster());
         } else {
             takeLock();
+            if (!data.prepared().equals(Optional.of(plan.cluster()))) {
+                throw new CommandFailed(
+                        ExitCode.REFUSED,
+                        "another run on this node has ended that restore meanwhile. This run has changed nothing",
+                        Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+            }
             Observation seen = group.observe();
             if (seen.dataDirectory().holdsData()) {
                 saveReplaced(group.requireMayBegin());
@@ -305,16 +329,17 @@ public final class Restore implements Closeable {
     /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
     private ClusterId claimWith(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
         Choice choice = plan.choice();
-        List<Finding.Outsider> outside = new OutsideSearch(ports, data, choice.inventory()).find(plan.data(), before);
+        List<Finding> outside = new OutsideSearch(ports, data, choice.inventory()).find(plan.data(), before);
         GroupWatch.requireUnchanged(choice.lossOutside(plan.data(), outside).map(Loss::text));
         Observation seen = group.requireMayBegin();
         GroupWatch.requireUnchanged(choice.overtaking(plan.data(), () -> NodeData.running(ports, seen))
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
+        Optional<Recovery> recovery = gate.admit(choice, plan.data(), seen);
         // The data and its notes stay if the tag fails, because AWS may have applied it.
         ClusterId restored = data.begin(plan, request);
         ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
-        fencing.begin(restored, plan, seen);
+        fencing.begin(restored, plan, recovery, seen);
         return restored;
     }
 
@@ -335,7 +360,7 @@ public final class Restore implements Closeable {
         data.setOldAside(ports.machine().now())
                 .ifPresent(path -> ports.operator().say("The data that was on this node is kept in " + path));
         fencing.await(restored, self);
-        gate.beforePlacing(restored);
+        gate.beforePlacing(restored, fencing.recovery());
         data.putInPlace(self.id(), ports.machine().boot());
         ports.operator().say("The restored data is in place; etcd starts with it now");
         // From here on etcd's unit may start it.
@@ -374,7 +399,7 @@ public final class Restore implements Closeable {
             seen = group.observe();
         }
         endOldAlarms(restored, seen);
-        ports.aws().writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
+        fencing.complete(restored, seen);
         new SafetySnapshots(ports, seen).saveFirst();
         ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         // Until now, the same command would finish this restore, and not go back in time once more.

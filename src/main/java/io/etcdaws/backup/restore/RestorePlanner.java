@@ -8,6 +8,7 @@ import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.ClusterId;
@@ -26,9 +27,18 @@ record RestorePlanner(
         RestoredData data,
         Workspace workspace,
         Policy policy,
-        Restore.Request request) {
+        Restore.Request request,
+        Restore.Gate gate) {
+    /**
+     * The data before it is fetched.
+     *
+     * @param origin has the data
+     * @param group knows what the data replaces
+     * @param recovery what the gate has said
+     */
+    record Chosen(Chooser origin, Chooser group, Optional<Recovery> recovery) {}
 
-    RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
+    Chosen choose(Observation seen) throws CommandFailed, IOException {
         Search search = new Search(ports, workspace, request);
         Terms terms = Terms.in(
                 seen,
@@ -43,6 +53,13 @@ record RestorePlanner(
         Chooser group = isElsewhere ? search.inGroupFromUrl(nodes, terms, origin.choose()) : origin;
         group.add(new OutsideSearch(ports, data, group.choice().inventory()).find(first, seen));
         group.choose();
+        return new Chosen(origin, group, gate.admit(group.choice(), first, seen));
+    }
+
+    RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
+        Chosen chosen = choose(seen);
+        Chooser origin = chosen.origin();
+        Chooser group = chosen.group();
 
         long highestRevision = group.choice().inventory().highestRevision();
         Preparation preparation = new Preparation(ports, tool, workspace, policy);
@@ -54,7 +71,7 @@ record RestorePlanner(
         lines.addAll(prepared.findings());
         lines.addAll(notes(restored));
         lines.addAll(origin.lines(restored.version().revision()));
-        if (isElsewhere) {
+        if (request.location().isPresent()) {
             lines.addAll(group.lines(restored.version().revision()));
         }
         lines.addAll(otherData(group, restored, seen));

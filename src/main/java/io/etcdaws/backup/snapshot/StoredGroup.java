@@ -32,7 +32,7 @@ public record StoredGroup(SnapshotStore store, String name) {
         return Snapshots.of(store, name);
     }
 
-    String directory() {
+    public String directory() {
         return URLEncoder.encode(name, StandardCharsets.UTF_8) + "/";
     }
 

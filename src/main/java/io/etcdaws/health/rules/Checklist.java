@@ -34,7 +34,7 @@ final class Checklist {
             case BAD_DATA, TAG_REFUSED -> conditions.stream().noneMatch(it -> it.kind() == open.kind());
             case DRILL_SKIPPED -> !facts.wasDrilledWithin(BETWEEN_DRILLS);
             default ->
-                Set.of(CheckName.JOBS, CheckName.DISK, CheckName.SAME_DATA)
+                Set.of(CheckName.JOBS, CheckName.DISK, CheckName.SAME_DATA, CheckName.RECOVERY)
                         .contains(open.kind().check());
         };
     }

@@ -111,6 +111,7 @@ public final class Checkup {
         }
         etcd.checkDatabase();
         new BackupChecks(seen, facts, policy.role(), list).checkBackups();
+        list.reportConditions(CheckName.RECOVERY);
         facts.periodic().fault().ifPresent(list::add);
         facts.periodic().open().ifPresent(any -> list.end(CheckName.JOBS, "none has failed or stalled"));
         facts.stored().bucket().ifPresent(list::add);

@@ -152,6 +152,17 @@ public final class Metrics implements RoundListener {
                         .ifPresent(it -> at.call((double) it.until().getEpochSecond(), it.by(), it.reason())),
                 "by",
                 "reason");
+        gauge(
+                "last_automatic_recovery_timestamp_seconds",
+                "When the automatic recovery began that the cluster comes from, in seconds since 1970.",
+                at -> seen.flatMap(Observation::recovery)
+                        .ifPresent(it -> at.call((double) it.at().getEpochSecond())));
+        gauge(
+                "last_automatic_recovery_unproven_seconds",
+                "The seconds before the loss whose writes that recovery may have lost, by the source of its data.",
+                at -> seen.flatMap(Observation::recovery)
+                        .ifPresent(it -> at.call(seconds(it.unproven()), lowerCase(it.source()))),
+                "source");
         gauge("leader", "Whether this node's member is the leader (1) or not (0).", at -> at.call(leads ? 1 : 0));
         gauge("ready", "Whether /health/ready answers yes (1) or no (0).", at -> at.call(ready ? 1 : 0));
     }

@@ -15,6 +15,8 @@ import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class StartLock {
     /** If etcd exits sooner, the peers may know the reason. */
     private static final Duration EARLY = Duration.ofMinutes(1);
+
+    /** The locks that this process holds. Linux releases a lock when any channel to its file is closed, so no second one is opened. */
+    private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path path;
     private @Nullable FileChannel held;
@@ -54,6 +59,9 @@ public final class StartLock {
         if (held != null) {
             return true;
         }
+        if (!HELD_HERE.add(path)) {
+            return false;
+        }
         try {
             FileChannel channel = open();
             if (isLocked(channel)) {
@@ -64,6 +72,10 @@ public final class StartLock {
             return true;
         } catch (IOException e) {
             return true;
+        } finally {
+            if (held == null) {
+                HELD_HERE.remove(path);
+            }
         }
     }
 
@@ -92,14 +104,16 @@ public final class StartLock {
     }
 
     public synchronized void release() {
-        FileChannel channel = held;
-        held = null;
+        if (held == null) {
+            return;
+        }
         try {
-            if (channel != null) {
-                channel.close();
-            }
+            held.close();
         } catch (IOException e) {
             // The lock is released when the process exits.
+        } finally {
+            held = null;
+            HELD_HERE.remove(path);
         }
     }
 

@@ -23,6 +23,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
@@ -518,6 +519,11 @@ public final class Restoring {
                 ? Start.Kind.ALLOWED
                 : Start.Kind.ALLOWED_IF_CONFIRMED;
         return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
+    }
+
+    /** Whether a restore with this record tags the group again if another one has overtaken it: an operator's restore goes first. */
+    public static boolean goesFirst(Optional<Recovery> own, Observation observation) {
+        return own.isEmpty() && observation.tag().flatMap(ClusterTag::recovery).isPresent();
     }
 
     /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the tag. */

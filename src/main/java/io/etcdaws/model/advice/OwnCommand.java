@@ -16,6 +16,7 @@ public final class OwnCommand {
     public static final ShellCommand PLAN = own("plan");
     public static final ShellCommand USAGE = own("usage");
     public static final ShellCommand ONCE = own("--once");
+    public static final ShellCommand PAUSE = own("pause");
     public static final ShellCommand RESUME = own("resume");
     public static final ShellCommand DEFRAG = own("defrag");
     public static final ShellCommand RESTART_ETCD = own("restart-etcd");

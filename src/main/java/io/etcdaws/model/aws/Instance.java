@@ -2,6 +2,7 @@ package io.etcdaws.model.aws;
 
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.etcd.Address;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,6 +12,7 @@ import java.util.Set;
  * @param lifecycle its lifecycle state; empty if it is not in the group
  * @param address the address of its etcd, on the primary network interface; empty until it has one
  * @param aliases all its other addresses and DNS names
+ * @param endedAt when its termination began, if EC2 says so
  */
 public record Instance(
         InstanceId id,
@@ -18,9 +20,20 @@ public record Instance(
         InstanceState state,
         Optional<Address> address,
         Set<Address> aliases,
-        String zone) {
+        String zone,
+        Optional<Instant> endedAt) {
     public Instance {
         aliases = Set.copyOf(aliases);
+    }
+
+    public Instance(
+            InstanceId id,
+            Optional<LifecycleState> lifecycle,
+            InstanceState state,
+            Optional<Address> address,
+            Set<Address> aliases,
+            String zone) {
+        this(id, lifecycle, state, address, aliases, zone, Optional.empty());
     }
 
     /** An instance that EC2 does not know. */

@@ -6,6 +6,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -129,6 +130,6 @@ public final class AwsGroupSource implements GroupSource {
                 .findFirst()
                 .orElse(listed);
         String zone = it.zone().isEmpty() ? listed.zone() : it.zone();
-        return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone);
+        return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone, it.endedAt());
     }
 }

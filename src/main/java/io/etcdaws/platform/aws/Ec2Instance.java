@@ -6,6 +6,8 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.InstanceIpv6Address;
@@ -23,6 +27,9 @@ import software.amazon.awssdk.services.ec2.model.Placement;
 
 /** Reads EC2's description of an instance. */
 record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described, IpFamily family) {
+    /** As in "User initiated (2026-12-31 03:12:09 GMT)". */
+    private static final Pattern TIME_OF_REASON = Pattern.compile("\\(([0-9-]{10}) ([0-9:]{8}) (?:GMT|UTC)\\)");
+
     InstanceId id() {
         return new InstanceId(described.instanceId());
     }
@@ -42,7 +49,18 @@ record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described,
         names().forEach(name -> parse(name).ifPresent(aliases::add));
         address.ifPresent(aliases::remove);
         Optional<String> zone = Optional.ofNullable(described.placement()).map(Placement::availabilityZone);
-        return new Instance(id(), Optional.empty(), state(), address, aliases, zone.orElse(""));
+        return new Instance(id(), Optional.empty(), state(), address, aliases, zone.orElse(""), endedAt());
+    }
+
+    private Optional<Instant> endedAt() {
+        Matcher time = TIME_OF_REASON.matcher(Objects.toString(described.stateTransitionReason(), ""));
+        try {
+            return state().terminal() && time.find()
+                    ? Optional.of(Instant.parse(time.group(1) + "T" + time.group(2) + "Z"))
+                    : Optional.empty();
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
     }
 
     /** Unknown states count as running, which never leads to a removal. */

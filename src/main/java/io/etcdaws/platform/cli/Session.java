@@ -8,8 +8,12 @@ import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Deque;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -30,13 +34,26 @@ public final class Session implements AutoCloseable {
     private final Deque<Closeable> opened = new ConcurrentLinkedDeque<>();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable Settings settings;
-    private @Nullable ActorSystem<Void> system;
+    private @Nullable ActorSystem<?> system;
 
     Session(Invocation invocation, CommandTree commands, Map<String, String> environment, Terminal terminal) {
         this.invocation = invocation;
         this.commands = commands;
         this.environment = environment;
         this.terminal = terminal;
+    }
+
+    /** For a command without options that runs inside periodic mode. It shares the settings and the actor system, and prints nothing. */
+    public static Session within(ActorSystem<?> system, Settings settings, Command command, CommandTree commands) {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        Session session = new Session(
+                new Invocation(command, List.of(), List.of()),
+                commands,
+                Map.of(),
+                new Terminal(InputStream.nullInputStream(), nowhere, nowhere, false));
+        session.system = system;
+        session.settings = settings.observing();
+        return session;
     }
 
     public Invocation invocation() {
@@ -91,7 +108,7 @@ public final class Session implements AutoCloseable {
         return clients;
     }
 
-    private ActorSystem<Void> system(Settings used) {
+    private ActorSystem<?> system(Settings used) {
         if (system == null) {
             LoggerFactory
                     .getILoggerFactory(); // Otherwise Pekko's threads log while SLF4J starts, and it warns of that.

@@ -31,4 +31,17 @@ public record ReconcileSettings(
         /** Act until stopped. */
         PERIODIC
     }
+
+    ReconcileSettings in(Mode other) {
+        return new ReconcileSettings(
+                other,
+                timeout,
+                interval,
+                lookUpMaxAge,
+                pollDelay,
+                pollDelayMax,
+                refusalDelay,
+                refusalDelayMax,
+                refusals);
+    }
 }

@@ -25,6 +25,7 @@ import org.slf4j.event.Level;
  *
  * @param etcdLog the file with the output of etcd; empty if that is in the journal
  * @param watchInterval the pause between two reads of the notices in the instance metadata
+ * @param recoverAfter the time between the proof of a loss and its automatic recovery; empty if that is off
  * @param libraries the settings of Pekko
  * @param warnings allowed but questionable settings
  */
@@ -42,6 +43,7 @@ public record Settings(
         Duration compareIntervalPerGigabyte,
         SnapshotPart snapshots,
         ChangesPart changes,
+        Optional<Duration> recoverAfter,
         Optional<InetSocketAddress> managementAddress,
         LogPart log,
         Config libraries,
@@ -91,6 +93,29 @@ public record Settings(
 
     public Settings {
         warnings = List.copyOf(warnings);
+    }
+
+    /** These settings for a command that runs inside periodic mode, and whose rounds only observe. */
+    public Settings observing() {
+        return new Settings(
+                policy.withoutPeriodicRules(),
+                peersFile,
+                changeCommand,
+                haproxyDirectory,
+                dataDirectory,
+                etcdLog,
+                etcd,
+                aws,
+                watchInterval,
+                reconcile.in(ReconcileSettings.Mode.PLAN),
+                compareIntervalPerGigabyte,
+                snapshots,
+                changes,
+                recoverAfter,
+                managementAddress,
+                log,
+                libraries,
+                warnings);
     }
 
     /** Starts an actor system with the settings of the libraries. */

@@ -63,6 +63,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.duration("compare.interval-per-gb"),
                 snapshots(),
                 changes(),
+                recoverAfter(dataDirectory, policy),
                 reader.listenAddress("management.address"),
                 new LogPart(reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
                 reader.libraries(),
@@ -261,6 +262,19 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
             throw reader.invalid(key, "a second or more, such as 5s, or off");
         }
         return new ChangesPart(off ? Optional.empty() : Optional.of(reader.duration(key)), retention());
+    }
+
+    /** A mistake here is a warning, because it must not keep etcd from starting. */
+    private Optional<Duration> recoverAfter(DataDirectoryPart dataDirectory, Policy policy) {
+        String key = "recovery.automatic";
+        Duration after = reader.duration("recovery.after");
+        if (!reader.flag(key)) {
+            return Optional.empty();
+        }
+        if (policy.role() == Policy.Role.MEMBER && !dataDirectory.configured()) {
+            reader.warn(key, "but no restore can run until etcd.data-dir is set");
+        }
+        return Optional.of(after);
     }
 
     private Optional<Duration> retention() {

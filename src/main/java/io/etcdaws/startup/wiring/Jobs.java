@@ -10,6 +10,9 @@ import io.etcdaws.backup.jobs.PruneJob;
 import io.etcdaws.backup.jobs.RecordJob;
 import io.etcdaws.backup.jobs.RestorableJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
+import io.etcdaws.backup.recovery.RecoveryJob;
+import io.etcdaws.backup.recovery.RestoreAccess;
+import io.etcdaws.backup.recovery.SignOfLifeJob;
 import io.etcdaws.backup.rules.Confirmation;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.snapshot.Drill;
@@ -52,6 +55,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -72,6 +76,7 @@ public final class Jobs implements RoundListener {
             MaintenanceClient client,
             BackupStore store,
             Drill drill,
+            Supplier<RestoreAccess> restores,
             OwnDisk disk,
             WitnessStore witnesses,
             EntryStore entries,
@@ -87,6 +92,8 @@ public final class Jobs implements RoundListener {
             new Entry<>(RecordJob.NAME, RecordJob::new),
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
             new Entry<>("restorable", RestorableJob::new),
+            new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
+            new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports())),
             new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
             new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),

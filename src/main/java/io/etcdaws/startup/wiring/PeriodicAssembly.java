@@ -1,8 +1,10 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.drill.LocalDrill;
 import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
+import io.etcdaws.backup.recovery.SessionAccess;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.SnapshotStores;
@@ -33,6 +35,7 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
 import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -146,6 +149,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                         client,
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
+                () -> new SessionAccess(Session.within(system, settings, new RestoreCommand(), Commands.ALL)),
                 new DatabaseDirectory(settings.dataDirectory().path()),
                 new WitnessFile(settings.peersFile().path()),
                 new EntryFile(

@@ -26,6 +26,19 @@ final class StartLockTest {
         other.release();
     }
 
+    /** In periodic mode, the rounds try the lock while an automatic recovery holds it. */
+    @Test
+    void staysLockedForOtherProcessesWhenItsOwnProcessTriesItAgain() throws Exception {
+        StartLock held = lock();
+        assertTrue(held.tryTake());
+
+        assertFalse(lock().tryTake());
+
+        String inode = ":" + Files.getAttribute(directory.resolve("etcd-peers.lock"), "unix:ino") + " ";
+        assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));
+        held.release();
+    }
+
     @Test
     void remembersWhenEtcdWasAllowedToStart() {
         Instant now = Instant.parse("2026-01-01T12:00:00Z");

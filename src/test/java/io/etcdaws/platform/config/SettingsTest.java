@@ -111,6 +111,8 @@ final class SettingsTest {
             snapshot.interval             | 2h                    | snapshots.interval             | PT30M -> PT2H
             changes.interval              | 1s                    | changes.interval               | PT5S -> PT1S
             changes.retention             | 7d                    | changes.retention              | PT24H -> PT168H
+            recovery.automatic            | on                    | recoverAfter                   | none -> PT5M
+            recovery.after                | 5m                    | recoverAfter                   | none -> PT5M
             snapshot.endpoint             | http://127.0.0.1:8333 | snapshots.endpoint             | none -> http://127.0.0.1:8333
             snapshot.encryption           | aes256                | snapshots.encryption           | none -> AES256
             management.address            | off                   | managementAddress              | 127.0.0.1/<unresolved>:2378 -> none

@@ -110,6 +110,9 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                 new MaintenancePort(world, program),
                 new BackupStore(seen -> world.store.portOf(program)),
                 this::drill,
+                () -> {
+                    throw new AssertionError("recovery.automatic is off");
+                },
                 this,
                 this,
                 this,

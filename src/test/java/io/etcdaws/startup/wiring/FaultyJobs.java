@@ -1,6 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
@@ -50,6 +51,7 @@ public final class FaultyJobs implements AutoCloseable {
                 faulty(MaintenanceClient.class),
                 new BackupStore(seen -> faulty(SnapshotStore.class)),
                 faulty(Drill.class),
+                () -> faulty(RestoreAccess.class),
                 faulty(OwnDisk.class),
                 faulty(WitnessStore.class),
                 faulty(EntryStore.class),

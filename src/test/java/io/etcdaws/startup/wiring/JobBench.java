@@ -1,6 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Drill;
@@ -53,6 +54,7 @@ public final class JobBench implements Jobs.Reports {
     WitnessStore witnesses = answering(WitnessStore.class, Map.of());
     public EntryStore entries = answering(EntryStore.class, Map.of());
     public Drill drill = (snapshots, snapshot, seen) -> "it is good";
+    public RestoreAccess restores = answering(RestoreAccess.class, Map.of());
     public Optional<Backups> backups = Optional.empty();
     public Optional<RecordingHealth> recording = Optional.empty();
 
@@ -81,6 +83,7 @@ public final class JobBench implements Jobs.Reports {
                 client,
                 new BackupStore(seen -> store),
                 drill,
+                () -> restores,
                 disk,
                 witnesses,
                 entries,

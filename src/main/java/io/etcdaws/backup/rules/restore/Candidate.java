@@ -126,6 +126,11 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         return isBase() || kind == Kind.CHANGES || kind == Kind.SUSPECT;
     }
 
+    /** Whether it is the file of this node's member, and no data that was set aside. */
+    public boolean isOwnDatabase() {
+        return kind == Kind.DATABASE && description.equals(OWN);
+    }
+
     /** Whether a replay can begin with it. */
     boolean isBase() {
         return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;

@@ -195,8 +195,11 @@ public final class Choice {
     }
 
     /** Why members outside the group, as they answer now, forbid the restore of some data. */
-    public Optional<Loss> lossOutside(Candidate data, List<Finding.Outsider> now) {
-        return NodeLosses.outside(intent(), now.stream(), data)
+    public Optional<Loss> lossOutside(Candidate data, List<? extends Finding> now) {
+        return NodeLosses.outside(
+                        intent(),
+                        now.stream().filter(Finding.Outsider.class::isInstance).map(Finding.Outsider.class::cast),
+                        data)
                 .filter(it -> !intent().terms().accept(it.need()))
                 .findFirst();
     }

@@ -24,7 +24,8 @@ public sealed interface Finding
                 Finding.Unexamined,
                 Finding.Skipped,
                 Finding.Recorded,
-                Finding.Outsider {
+                Finding.Outsider,
+                Finding.Terminated {
 
     /**
      * How far the recorded changes lead from a snapshot.
@@ -91,4 +92,7 @@ public sealed interface Finding
 
     /** A member that AWS does not list in the group, with the revision that it reports. */
     record Outsider(ClusterId cluster, Address address, OptionalLong revision) implements Finding {}
+
+    /** EC2 reports so many instances of a cluster's members as terminated that it can never have a quorum again. */
+    record Terminated(ClusterId cluster) implements Finding {}
 }

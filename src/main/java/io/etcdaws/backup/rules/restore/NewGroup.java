@@ -68,7 +68,7 @@ public final class NewGroup {
     }
 
     /** An unfinished restore that replaces nothing is the first one. Its data cannot have served without the mark. */
-    private static Optional<String> whyNotNew(Observation seen) {
+    static Optional<String> whyNotNew(Observation seen) {
         Optional<ClusterTag> tag =
                 seen.tag().filter(it -> it.restore().isEmpty() || !it.replaced().isEmpty());
         if (tag.isPresent()) {

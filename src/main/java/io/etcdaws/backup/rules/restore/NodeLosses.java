@@ -12,6 +12,7 @@ import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.ClusterId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -159,9 +160,37 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
 
     /** Whether any instance may still have data of the old cluster, so that it could come back. */
     boolean mayRecover(Candidate data) {
+        if (isOldClusterTerminated() || isGroupNew()) {
+            return false;
+        }
         return !seen.dataDirectory().isEmpty()
                 || !seen.group().isQuiet(seen.peers())
                 || seen.group().expected().size() < seen.group().desiredInstances()
                 || !unreadInstances(data).isEmpty();
+    }
+
+    /** The member list of a snapshot may be outdated, so every etcd that runs must have shown its own. */
+    private boolean isOldClusterTerminated() {
+        Inventory inventory = ranking.inventory();
+        Optional<ClusterId> old = seen.tag()
+                .filter(tag -> tag.hasId() && tag.restore().isEmpty())
+                .map(tag -> ClusterId.parseHex(tag.cluster()))
+                .or(inventory::newestCluster);
+        return inventory.all(Finding.Terminated.class).anyMatch(it -> old.equals(Optional.of(it.cluster())))
+                && seen.otherInstances()
+                        .filter(this::mayRunEtcd)
+                        .allMatch(instance -> inventory
+                                .all(Candidate.class)
+                                .anyMatch(it -> it.name().equals(instance.id().value())));
+    }
+
+    /** Without a tag, only an empty backup shows that the group has never had a cluster. */
+    private boolean isGroupNew() {
+        Inventory inventory = ranking.inventory();
+        return NewGroup.whyNotNew(seen).isEmpty()
+                && seen.group().isQuiet(seen.peers())
+                && inventory.location().isPresent()
+                && inventory.whyIncomplete().isEmpty()
+                && inventory.candidates().allMatch(it -> it.kind() == Kind.GIVEN);
     }
 }

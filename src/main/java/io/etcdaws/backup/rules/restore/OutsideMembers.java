@@ -57,6 +57,22 @@ public record OutsideMembers(
                 : Optional.empty();
     }
 
+    /** Whether each known member list of a cluster has lost its majority for good. */
+    public static boolean showTermination(List<OutsideMembers> lists) {
+        List<OutsideMembers> known =
+                lists.stream().filter(it -> !it.members.isEmpty()).toList();
+        return !known.isEmpty() && known.stream().allMatch(OutsideMembers::areMostTerminated);
+    }
+
+    private boolean areMostTerminated() {
+        long terminated = members.stream()
+                .flatMap(it -> InstanceId.fromName(it.name()).stream())
+                .flatMap(id -> seen.group().find(id).or(() -> Optional.ofNullable(instances.get(id))).stream())
+                .filter(it -> it.state() == InstanceState.TERMINATED)
+                .count();
+        return 2 * terminated > members.size();
+    }
+
     private boolean answersOutside(Candidate.KnownMember member) {
         return answerOf(member)
                         .filter(it -> it.reportedCluster().equals(Optional.of(cluster)))

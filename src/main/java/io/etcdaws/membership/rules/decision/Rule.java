@@ -39,6 +39,7 @@ public enum Rule {
     COMPARE_DATA,
     END_CORRUPT_ALARM,
     LEAVE_SLOW_DISK,
+    RECOVER_CLUSTER,
     PAUSE;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -414,6 +414,39 @@ class ChoiceTest {
     }
 
     @Test
+    void waitsForTheOldClusterUnlessEc2ReportsMostOfItsInstancesAsTerminated() {
+        Candidate own = withoutQuorum(1, 60);
+        assertTrue(choice().mayRecover(own, seen()));
+
+        findings.add(new Finding.Terminated(new ClusterId(0xc0)));
+        assertTrue(choice().mayRecover(own, seen()), "that is an earlier cluster");
+
+        findings.add(new Finding.Terminated(CLUSTER));
+        assertFalse(choice().mayRecover(own, seen()));
+
+        nodes.put(5, HANGS);
+        assertTrue(choice().mayRecover(own, seen()), "a later member list may have this instance");
+    }
+
+    @Test
+    void doesNotWaitForAnOldClusterInANewGroup() {
+        Candidate file = new Candidate("file", "file", Kind.GIVEN, new DataVersion(Optional.empty(), 5, T0), List.of());
+        nodes.putAll(Map.of(2, STOPPED, 3, STOPPED));
+        assertTrue(choice().mayRecover(file, seen()));
+
+        Observation untagged = Samples.observation(
+                T0,
+                Samples.SELF,
+                Samples.group(Samples.instance(1), Samples.instance(2), Samples.instance(3)),
+                DataDirectory.EMPTY,
+                seen().peers());
+        assertFalse(choice().mayRecover(file, untagged));
+
+        snapshot(10);
+        assertTrue(choice().mayRecover(file, untagged), "the backup shows that the group has had a cluster");
+    }
+
+    @Test
     void theStateBeforeARestoreIsNeverTheLatestOfALaterOne() {
         Candidate wanted = snapshot(10);
         stored(Kind.BEFORE_RESTORE, 0xc1, 60);

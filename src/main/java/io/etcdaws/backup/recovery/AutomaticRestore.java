@@ -1,0 +1,105 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestorePlan;
+import io.etcdaws.backup.rules.recovery.Recovering;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Recovery;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** One attempt at a plain {@code restore latest}. The rule is asked again, with the group as it is, until the tag is written. */
+final class AutomaticRestore implements Restore.Gate {
+    private final RestoreAccess access;
+    private final Restore.Request request;
+    private final Interventions audit;
+    private Recovering rule;
+    private boolean begun;
+
+    AutomaticRestore(RestoreAccess access, Recovering rule, Duration timeout, Interventions audit) {
+        this.access = access;
+        this.rule = rule;
+        this.request = Restore.Request.unattended(RestoreCall.of(RestoreCall.LATEST), timeout);
+        this.audit = audit;
+    }
+
+    /** What a restore would record now. Fails if it would be refused. It fetches no snapshot, and changes nothing. */
+    Recovery foresee() throws CommandFailed, IOException {
+        try (Restore restore = open()) {
+            return restore.foresee().orElseThrow();
+        }
+    }
+
+    void run() throws CommandFailed, IOException {
+        try (Restore restore = open()) {
+            RestorePlan plan = restore.plan();
+            begun = true;
+            restore.apply(plan);
+        }
+    }
+
+    /** Whether the attempt has come past its plan, so that the group may wait for the next one. */
+    boolean hasBegun() {
+        return begun;
+    }
+
+    private Restore open() throws CommandFailed {
+        return new Restore(access.ports(), access.tool(), access.target(), request, this);
+    }
+
+    @Override
+    public void beforeResuming(Observation seen) throws CommandFailed {
+        rule = rule.seeing(seen);
+        refuse(rule.objection());
+    }
+
+    @Override
+    public Optional<Recovery> admit(Choice choice, Candidate data, Observation seen) throws CommandFailed {
+        rule = rule.seeing(seen);
+        refuse(rule.objection(choice, data));
+        return Optional.of(rule.recordOf(data));
+    }
+
+    /** The line is written before the data can serve, so that no killed process leaves a recovery without one. */
+    @Override
+    public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) {
+        ClusterView lost = rule.seen()
+                .clusters()
+                .view()
+                .orElseGet(() -> new ClusterView(restored, List.of(), Optional.empty(), Map.of(), Set.of()));
+        Reason reason = Rule.RECOVER_CLUSTER.because(
+                "the cluster is lost, and recovery.automatic is on",
+                Stream.concat(Stream.of(rule.terminated()), recovery.map(Recovery::loss).stream())
+                        .toList());
+        String text = "restore " + recovery.map(Recovery::data).orElse("the latest data") + " as cluster " + restored;
+        audit.tried(
+                rule.seen(),
+                new Intervention("recover", text, lost, reason),
+                new ChangeOutcome.Changed(
+                        List.of(), "all nodes have given up the old data, and etcd starts with the restored data"));
+    }
+
+    private static void refuse(Optional<Problem> objection) throws CommandFailed {
+        if (objection.isPresent()) {
+            throw new CommandFailed(ExitCode.REFUSED, objection.get());
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.EtcdTool;
+import java.io.Closeable;
+
+/** What periodic mode needs for a restore. It is opened for one attempt, and its methods block. */
+public interface RestoreAccess extends Closeable {
+    RestorePorts ports() throws CommandFailed;
+
+    EtcdTool tool() throws CommandFailed;
+
+    Restore.Target target() throws CommandFailed;
+}

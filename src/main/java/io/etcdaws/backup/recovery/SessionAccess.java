@@ -1,0 +1,63 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.io.InputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives periodic mode the ports of the restore command. What the command would print goes to the log. */
+public record SessionAccess(Session session) implements RestoreAccess, RestorePorts.Operator {
+    private static final Logger log = LoggerFactory.getLogger(SessionAccess.class);
+
+    @Override
+    public RestorePorts ports() throws CommandFailed {
+        try {
+            return RestorePorts.of(session, this);
+        } catch (CredentialsException e) {
+            throw new CommandFailed(ExitCode.CONFIGURATION, e);
+        }
+    }
+
+    @Override
+    public EtcdTool tool() throws CommandFailed {
+        return EtcdTool.find();
+    }
+
+    @Override
+    public Restore.Target target() throws CommandFailed {
+        return Restore.Target.toReplace(session.settings());
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return InputStream.nullInputStream();
+    }
+
+    @Override
+    public void say(String line) {
+        log.info("automatic recovery: {}", line);
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(label, session.terminal().errors(), false);
+    }
+
+    @Override
+    public boolean confirm(String question) {
+        return false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        session.close();
+    }
+}

@@ -1,0 +1,143 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.jobs.BackupParts;
+import io.etcdaws.backup.rules.recovery.LastSigns;
+import io.etcdaws.backup.rules.recovery.Seat;
+import io.etcdaws.backup.rules.recovery.SignOfLife;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobFailure;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Notes the cluster's revision and members while it serves, and saves them in the store. Without these signs, the backup of an idle
+ * cluster would look like a backup that has failed.
+ */
+public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
+    public static final String NAME = "sign-of-life";
+
+    private static final Duration BETWEEN_SIGNS = Duration.ofSeconds(10);
+    private static final Duration BETWEEN_CLEANUPS = Duration.ofMinutes(5);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+
+    /**
+     * The times are on the monotonic clock, and the signs have the store's time.
+     *
+     * @param storeAhead how far the store's clock is ahead of the monotonic one, at least
+     * @param failure why the store does not take the signs. This node still remembers them
+     */
+    public record State(
+            LastSigns life,
+            Instant nextSign,
+            Instant nextCleanup,
+            Optional<Duration> storeAhead,
+            Optional<String> failure) {}
+
+    private final BackupParts parts;
+
+    public SignOfLifeJob(BackupParts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public State initial() {
+        return new State(LastSigns.NONE, Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty());
+    }
+
+    @Override
+    public State reloaded(State state, Settings before) {
+        return isOn()
+                ? new State(state.life(), Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty())
+                : initial();
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return BETWEEN_SIGNS;
+    }
+
+    @Override
+    public Optional<Instant> wakeAt(State state) {
+        return Optional.of(state.nextSign());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return Work.when(isOn() && occasion.hasReached(state.nextSign()) && mayVouch(occasion), DEADLINE, () -> {
+            State after = step(state, occasion.seen());
+            return any -> after;
+        });
+    }
+
+    private boolean isOn() {
+        return parts.settings().recoverAfter().isPresent();
+    }
+
+    private static boolean mayVouch(Occasion occasion) {
+        return occasion.seen()
+                .identity()
+                .filter(own -> !occasion.agreement().differs(own))
+                .isPresent();
+    }
+
+    private State step(State before, Observation seen) {
+        Instant asked = parts.clock().instant();
+        Instant nextSign = asked.plus(BETWEEN_SIGNS);
+        ChangeSource.Confirmed read;
+        List<Seat> members;
+        try {
+            read = parts.client().changesOf(parts.own(seen)).confirmed();
+            members = EtcdException.await(parts.client().members(parts.own(seen), true)).members().stream()
+                    .map(member -> Seat.of(member, seen))
+                    .toList();
+        } catch (EtcdException e) {
+            // A member without quorum is the rounds' concern.
+            return new State(before.life(), nextSign, before.nextCleanup(), before.storeAhead(), before.failure());
+        }
+        Optional<Duration> ahead = before.storeAhead();
+        Instant nextCleanup = before.nextCleanup();
+        Optional<String> failure = Optional.empty();
+        try {
+            if (parts.settings().snapshots().location().isPresent()) {
+                Snapshots snapshots = parts.store().snapshots(seen);
+                boolean cleansUp = !asked.isBefore(nextCleanup);
+                if (cleansUp) {
+                    Instant told = snapshots.now();
+                    ahead = Optional.of(Duration.between(parts.clock().instant(), told));
+                }
+                SignFiles files = new SignFiles(snapshots.group());
+                files.write(signOf(read, asked, ahead), members);
+                if (cleansUp) {
+                    files.prune(signOf(read, asked, ahead));
+                    nextCleanup = asked.plus(BETWEEN_CLEANUPS);
+                }
+            }
+        } catch (IOException e) {
+            failure = Optional.of(JobFailure.reason(e));
+        }
+        LastSigns life = before.life().and(new LastSigns(List.of(signOf(read, asked, ahead)), members));
+        return new State(life, nextSign, nextCleanup, ahead, failure);
+    }
+
+    private SignOfLife signOf(ChangeSource.Confirmed read, Instant asked, Optional<Duration> storeAhead) {
+        Instant at = storeAhead.map(asked::plus).orElseGet(() -> parts.clock().toWallClock(asked));
+        return new SignOfLife(at.truncatedTo(ChronoUnit.MILLIS), read.cluster(), read.revision());
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state.failure().map(reason -> JobFailure.failed(NAME, reason)).stream()
+                .toList();
+    }
+}

@@ -1,0 +1,5 @@
+/** The jobs of the automatic recovery. */
+@NullMarked
+package io.etcdaws.backup.recovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,293 @@
+package io.etcdaws.backup.rules.recovery;
+
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Recovery;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether this node restores a lost cluster without an operator (rule {@code recover-cluster} in docs/rules.md). The restore is
+ * a plain {@code restore latest}, and has all of its own checks besides.
+ *
+ * @param agreement the verdict about this node's data
+ * @param now by the clock of the signs
+ */
+public record Recovering(Observation seen, LastSigns life, Terminations ended, Agreement agreement, Instant now) {
+    /** The longest time before the loss whose writes may be missing. */
+    public static final Duration RECENT = Duration.ofMinutes(1);
+
+    /** A cluster that is lost again so soon has a cause that a restore does not mend. */
+    private static final Duration BETWEEN_RECOVERIES = Duration.ofHours(1);
+
+    /** The turns only save work: of two restores, only one can finish. */
+    private static final Duration BETWEEN_TURNS = Duration.ofSeconds(15);
+
+    private static final Fix BY_HAND =
+            Fix.of("to decide yourself, read the plan of a restore", OwnCommand.RESTORE_LATEST);
+
+    /** Whether the group has had a cluster, and none serves. */
+    public static boolean isDown(Observation seen) {
+        return !ClusterFinder.findApartFromAlarm(seen).serves()
+                && seen.tag()
+                        .filter(tag -> !tag.forming() || tag.restore().isPresent())
+                        .isPresent();
+    }
+
+    /** Whether the tag names an automatic restore on this node, which needs no second countdown. */
+    public static boolean isInterruptedHere(Observation seen) {
+        return seen.tag()
+                .filter(tag -> tag.recovery().isPresent())
+                .flatMap(ClusterTag::restore)
+                .filter(it -> seen.isSelf(it.on()))
+                .isPresent();
+    }
+
+    public Recovering seeing(Observation later) {
+        return new Recovering(later, life, ended, agreement, now);
+    }
+
+    /** The instances that the rule needs EC2's answer about. */
+    public Set<InstanceId> toLookUp() {
+        return Stream.concat(
+                        memberLists().flatMap(List::stream).flatMap(it -> it.instance().stream()),
+                        restoringOn().stream())
+                .filter(id -> !seen.isSelf(id) && !ended.complete().contains(id))
+                .collect(Collectors.toSet());
+    }
+
+    /** Why this node neither begins nor finishes a restore. The time until a restore counts only while there is no such reason. */
+    public Optional<Problem> objection() {
+        return ofOperator().or(() -> isInterruptedHere(seen) ? Optional.empty() : ofLoss());
+    }
+
+    /** Why a new restore must not use this data. */
+    public Optional<Problem> objection(Choice choice, Candidate data) {
+        return ofOperator()
+                .or(this::ofLoss)
+                .or(() -> ofUnreadNodes(choice))
+                .or(() -> ofSource(data))
+                .or(() -> ofAge(choice, data));
+    }
+
+    /** How much later than the first node this node begins. Nodes with data come first, because they need no backup. */
+    public Duration turn() {
+        long before = seen.group().expected().stream()
+                .filter(it -> it.state() == InstanceState.RUNNING && !seen.isSelf(it.id()))
+                .filter(it -> {
+                    boolean hasData =
+                            seen.etcdOn(it).flatMap(PeerState::reportedCluster).isPresent();
+                    return hasData == seen.dataDirectory().holdsData()
+                            ? it.id().compareTo(seen.self().id()) < 0
+                            : hasData;
+                })
+                .count();
+        return BETWEEN_TURNS.multipliedBy(before);
+    }
+
+    /** The record of a restore that has no {@link #objection(Choice, Candidate) objection}. */
+    public Recovery recordOf(Candidate data) {
+        return new Recovery(
+                now,
+                data.isStored() ? Recovery.Source.BACKUP : Recovery.Source.MEMBER,
+                data.version().revision(),
+                life.completeUntil(data.version()).orElseThrow(),
+                lastServed(voters()));
+    }
+
+    /** What EC2 says about the voters, as a sentence. */
+    public String terminated() {
+        return terminatedIn(life.members());
+    }
+
+    private Optional<Problem> ofOperator() {
+        if (!isDown(seen)) {
+            return Optional.of(Problem.of("the group has no lost cluster"));
+        }
+        if (seen.pause().isPresent()) {
+            return Optional.of(new Problem(seen.pause().get().describe(), Pause.TO_END));
+        }
+        if (seen.group().desiredCapacity() == 0) {
+            return Optional.of(Problem.of("the group is being shut down"));
+        }
+        return restoringOn()
+                .filter(any -> tag().recovery().isEmpty())
+                .map(on -> Problem.of("an operator has begun a restore on " + on));
+    }
+
+    private Optional<Problem> ofLoss() {
+        Optional<InstanceId> other =
+                restoringOn().filter(on -> !seen.isSelf(on) && !ended.complete().contains(on));
+        if (other.isPresent()) {
+            return Optional.of(Problem.of(other.get() + " has begun it, and is not terminated"));
+        }
+        Optional<ClusterId> lost = life.latest().map(SignOfLife::cluster).filter(this::isLastCluster);
+        if (lost.isEmpty()) {
+            return byHand(
+                    "it finds no recent sign of life of the cluster, so its members and its last write are not known");
+        }
+        Optional<Recovery> recent = tag().recovery()
+                .filter(it -> tag().names(lost.get()) && now.isBefore(it.at().plus(BETWEEN_RECOVERIES)));
+        if (recent.isPresent()) {
+            return byHand("the lost cluster itself came from an automatic recovery at "
+                    + recent.get().at());
+        }
+        if (!seen.clusters().ids().stream().allMatch(lost.get()::equals)) {
+            return byHand("a node has the data of another cluster than " + lost.get());
+        }
+        return memberLists()
+                .filter(members -> !ended.endQuorumOf(members))
+                .findFirst()
+                .map(members -> Problem.of("the cluster may get its quorum back: " + terminatedIn(members)));
+    }
+
+    /** The cluster of an unfinished restore has no sign of life, unless it has served. */
+    private boolean isLastCluster(ClusterId cluster) {
+        return tag().names(cluster)
+                || (restoringOn().isPresent() && tag().replaced().contains(cluster.toString()));
+    }
+
+    /** The members may have changed after the last sign, so every instance that exists must show what it has. */
+    private Optional<Problem> ofUnreadNodes(Choice choice) {
+        List<InstanceId> fenced =
+                tag().restore().map(ClusterTag.PendingRestore::fenced).orElse(List.of());
+        Stream<InstanceId> members = memberLists()
+                .flatMap(List::stream)
+                .filter(seat -> !ended.has(seat))
+                .flatMap(
+                        seat -> seat
+                                .instance()
+                                .filter(id ->
+                                        seat.votes() || seen.group().find(id).isEmpty())
+                                .stream());
+        Stream<InstanceId> unclear = seen.otherInstances()
+                .filter(it -> !it.state().terminal())
+                .filter(it -> it.state() != InstanceState.RUNNING
+                        || seen.etcdOn(it).filter(PeerState::isQuiet).isEmpty())
+                .map(Instance::id);
+        List<String> unread = Stream.concat(members, unclear)
+                .filter(id -> !seen.isSelf(id) && !fenced.contains(id) && !showsData(id, choice))
+                .map(InstanceId::value)
+                .distinct()
+                .sorted()
+                .toList();
+        return unread.isEmpty()
+                ? Optional.empty()
+                : byHand("it cannot read which data these instances have: " + String.join(", ", unread));
+    }
+
+    /** Only a member's own node knows whether its data was found to differ. */
+    private Optional<Problem> ofSource(Candidate data) {
+        if (data.isStored()) {
+            return Optional.empty();
+        }
+        if (data.kind() != Candidate.Kind.DATABASE
+                && !data.name().equals(seen.self().id().value())) {
+            return Optional.of(Problem.of("it is left to " + data.name() + ", which has the newest data"));
+        }
+        boolean differs = seen.identity().filter(agreement::differs).isPresent()
+                || seen.peers(PeerState.Serving.class)
+                        .anyMatch(it -> it.database().corrupt());
+        return differs
+                ? byHand("the newest data is on this node, and may differ from that of the other members")
+                : Optional.empty();
+    }
+
+    /** A write needs a quorum. So once the other voters were too few for one, a member that is left has taken part in every write. */
+    private Optional<Problem> ofAge(Choice choice, Candidate data) {
+        Instant lastUnseen = lastServed(voters().stream()
+                .filter(it -> it.instance().filter(id -> showsData(id, choice)).isEmpty())
+                .toList());
+        Optional<Instant> complete = life.completeUntil(data.version())
+                .filter(any -> data.version().isOf(life.latest().orElseThrow().cluster()));
+        if (complete.filter(until -> !until.plus(RECENT).isBefore(lastUnseen)).isPresent()) {
+            return Optional.empty();
+        }
+        return byHand("the best data (revision " + data.version().revision() + ") is not proven to be recent. "
+                + complete.map(until -> "It has all writes until " + seconds(until) + ", but the")
+                        .orElse("It lacks later writes, and the")
+                + " cluster may have served until " + seconds(lastUnseen));
+    }
+
+    /** Until when the cluster may have served with only these of its voters, or is known to have served. */
+    private Instant lastServed(List<Seat> some) {
+        Instant possible = ended.endOfQuorum(some, ClusterView.quorumOf(voters().size()));
+        Instant known = life.latest().orElseThrow().at();
+        return possible.isAfter(known) ? possible : known;
+    }
+
+    /** Whether the restore has read the revision of the data with which the member on an instance runs. */
+    private boolean showsData(InstanceId instance, Choice choice) {
+        boolean onOwnDisk = seen.isSelf(instance) && seen.dataDirectory().holdsData();
+        return choice.inventory()
+                .all(Candidate.class)
+                .filter(it -> it.version().isOf(life.latest().orElseThrow().cluster()))
+                .anyMatch(it -> it.name().equals(instance.value()) || (onOwnDisk && it.isOwnDatabase()));
+    }
+
+    /** The list of the last sign, and that of a member that is left. Either may be the later one. */
+    private Stream<List<Seat>> memberLists() {
+        Stream<List<Seat>> ofMember = seen.clusters().view().stream()
+                .map(view -> view.members().stream().map(this::seatOf).toList())
+                .filter(members -> !members.isEmpty());
+        return Stream.concat(Stream.of(life.members()), ofMember);
+    }
+
+    private Seat seatOf(Member member) {
+        return life.members().stream()
+                .filter(known ->
+                        known.member().equals(member.id()) && known.instance().isPresent())
+                .findFirst()
+                .map(known -> new Seat(member.id(), member.voter(), known.instance()))
+                .orElseGet(() -> Seat.of(member, seen));
+    }
+
+    private List<Seat> voters() {
+        return life.members().stream().filter(Seat::votes).toList();
+    }
+
+    private String terminatedIn(List<Seat> members) {
+        List<Seat> voters = members.stream().filter(Seat::votes).toList();
+        return "EC2 reports the instances of "
+                + voters.stream().filter(ended::has).count() + " of its " + Describe.count(voters.size(), "voter")
+                + " as terminated";
+    }
+
+    private ClusterTag tag() {
+        return seen.tag().orElseThrow();
+    }
+
+    private Optional<InstanceId> restoringOn() {
+        return seen.tag().flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
+    }
+
+    private static Optional<Problem> byHand(String why) {
+        return Optional.of(new Problem(why, BY_HAND));
+    }
+
+    private static Instant seconds(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,25 @@
+package io.etcdaws.backup.rules.recovery;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.Optional;
+
+/**
+ * A member, and the instance that it runs on.
+ *
+ * @param instance empty if it is not known. Such a member never counts as lost
+ */
+public record Seat(MemberId member, boolean votes, Optional<InstanceId> instance) {
+    public static Seat of(Member member, Observation seen) {
+        return new Seat(
+                member.id(),
+                member.voter(),
+                InstanceId.fromName(member.name())
+                        .or(() -> seen.instanceOf(member).map(Instance::id))
+                        .or(() -> seen.sightingOf(member).flatMap(Sighting::instance)));
+    }
+}

@@ -1,0 +1,76 @@
+package io.etcdaws.backup.rules.recovery;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+
+/**
+ * What EC2 has said about instances that can never run again. It forgets them after about an hour, and "not found" proves nothing.
+ *
+ * @param begun when the termination of each had begun, at the latest
+ * @param complete those that are terminated. An instance that is shutting down may still run etcd
+ */
+public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> complete) {
+    public static final Terminations NONE = new Terminations(Map.of(), Set.of());
+
+    public Terminations {
+        begun = Map.copyOf(begun);
+        complete = Set.copyOf(complete);
+    }
+
+    /**
+     * Adds an answer of EC2.
+     *
+     * @param isStoresTime whether {@code now} is the store's time. EC2's times cannot be compared with a node's clock, which may be wrong
+     */
+    public Terminations with(Collection<Instance> answer, Instant now, boolean isStoresTime) {
+        Map<InstanceId, Instant> times = new HashMap<>(begun);
+        Set<InstanceId> terminated = new HashSet<>(complete);
+        for (Instance instance : answer) {
+            if (instance.state().terminal()) {
+                Instant at = instance.endedAt()
+                        .filter(it -> isStoresTime && it.isBefore(now))
+                        .orElse(now);
+                times.merge(instance.id(), at, BinaryOperator.minBy(Instant::compareTo));
+            }
+            if (instance.state() == InstanceState.TERMINATED) {
+                terminated.add(instance.id());
+            }
+        }
+        return new Terminations(times, terminated);
+    }
+
+    boolean has(Seat seat) {
+        return seat.instance().filter(complete::contains).isPresent();
+    }
+
+    /** Whether too few of these members are left for a quorum. */
+    boolean endQuorumOf(List<Seat> members) {
+        List<Seat> voters = members.stream().filter(Seat::votes).toList();
+        return !voters.isEmpty()
+                && voters.stream().filter(it -> !has(it)).count() < ClusterView.quorumOf(voters.size());
+    }
+
+    /** From when on fewer than a quorum of these voters were left; {@link Instant#MIN} if they never were one. */
+    Instant endOfQuorum(List<Seat> voters, int quorum) {
+        return voters.stream()
+                .map(voter -> voter.instance()
+                        .filter(complete::contains)
+                        .map(begun::get)
+                        .orElse(Instant.MAX))
+                .sorted(Comparator.reverseOrder())
+                .skip(quorum - 1L)
+                .findFirst()
+                .orElse(Instant.MIN);
+    }
+}

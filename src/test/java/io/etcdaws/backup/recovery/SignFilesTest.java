@@ -1,0 +1,81 @@
+package io.etcdaws.backup.recovery;
+
+import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.T0;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.recovery.LastSigns;
+import io.etcdaws.backup.rules.recovery.Seat;
+import io.etcdaws.backup.rules.recovery.SignOfLife;
+import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.MemberId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SignFilesTest {
+    private static final Seat VOTER = new Seat(new MemberId(1), true, Optional.of(new InstanceId("i-0000000a")));
+    private static final Seat LEARNER = new Seat(new MemberId(0xfe), false, Optional.empty());
+
+    @TempDir
+    Path location;
+
+    @Test
+    void readsAllSignsWithTheMembersOfTheLatest() throws IOException {
+        files().write(sign(10, 7), List.of(VOTER, LEARNER));
+        files().write(sign(0, 5), List.of(VOTER));
+
+        assertEquals(
+                new LastSigns(List.of(sign(0, 5), sign(10, 7)), List.of(VOTER, LEARNER)),
+                files().read(T0.plusSeconds(3000)));
+        assertEquals(
+                "1 voter i-0000000a\nfe learner unknown\nend\n",
+                Files.readString(file("2026-01-01T120010.000Z_c1_7.txt")));
+    }
+
+    @Test
+    void deletesOnlyTheSignsThatAreOfNoUseAnyMore() throws IOException {
+        for (int at : List.of(0, 30, 200)) {
+            files().write(sign(at, at + 1), List.of(VOTER));
+        }
+        Files.writeString(file("notes.txt"), "by an operator");
+
+        files().prune(sign(200, 201));
+
+        assertEquals(List.of(sign(30, 31), sign(200, 201)), files().read(T0).signs());
+        assertTrue(Files.exists(file("notes.txt")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "end\n", "1 voter i-0000000a\n", "1 voter i-0000000a\n2 vo\nend\n"})
+    void refusesAListThatMayLackAMember(String content) throws IOException {
+        files().write(sign(0, 5), List.of(VOTER));
+        Files.writeString(file("2026-01-01T120010.000Z_c1_7.txt"), content);
+
+        IOException refusal = assertThrows(IOException.class, () -> files().read(T0));
+
+        assertTrue(refusal.getMessage().contains("is not a whole list of members"));
+    }
+
+    private SignFiles files() {
+        return new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd"));
+    }
+
+    private Path file(String name) {
+        return location.resolve("@alive/etcd").resolve(name);
+    }
+
+    private static SignOfLife sign(int at, long revision) {
+        return new SignOfLife(T0.plusSeconds(at), CLUSTER, revision);
+    }
+}

@@ -1,0 +1,393 @@
+package io.etcdaws.backup.rules.recovery;
+
+import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.B;
+import static io.etcdaws.Samples.C;
+import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.T0;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.restore.Finding;
+import io.etcdaws.backup.rules.restore.Intent;
+import io.etcdaws.backup.rules.restore.Inventory;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Pause;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Recovery;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.config.Defaults;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** This node is instance 1. The cluster gave its last sign of life at T0, with revision 100. Times are in seconds after T0. */
+class RecoveringTest {
+    private static final PeerState NO_ETCD = new PeerState.NotServing();
+    private static final PeerState HANGS = new PeerState.Silent("timed out");
+    private static final Instant NOW = T0.plusSeconds(900);
+
+    private final Map<Integer, PeerState> nodes = new TreeMap<>(Map.of(1, NO_ETCD));
+    private final List<Instance> outside = new ArrayList<>();
+    private final List<Finding> data = new ArrayList<>();
+    private List<SignOfLife> signs = List.of(sign(-120, 40), sign(-10, 90), sign(0, 100));
+    private List<Member> members = List.of(A, B, C);
+    private Terminations ended = Terminations.NONE;
+    private DataDirectory own = DataDirectory.EMPTY;
+    private ClusterTag tag = ClusterTag.of(CLUSTER);
+    private Agreement agreement = Agreement.UNKNOWN;
+    private Optional<Pause> pause = Optional.empty();
+    private int desired = 3;
+
+    @Test
+    void restoresTheDataOfTheLastMember() {
+        survives(1, 103);
+        terminate(8, 2, 3);
+
+        assertEquals(new Recovery(NOW, Recovery.Source.MEMBER, 103, T0, T0.plusSeconds(8)), recovery());
+    }
+
+    @Test
+    void restoresTheBackupAfterTheLossOfAllAndPromisesOnlyTheSignThatItHasReached() {
+        loseAll(8);
+        backup(95);
+
+        assertEquals(new Recovery(NOW, Recovery.Source.BACKUP, 95, T0.minusSeconds(10), T0.plusSeconds(8)), recovery());
+    }
+
+    @Test
+    void restoresAGroupOfOne() {
+        members = List.of(Samples.member(2));
+        terminate(3, 2);
+        backup(100);
+
+        assertEquals(Duration.ofSeconds(3), recovery().unproven());
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = InstanceState.class, names = "TERMINATED", mode = EnumSource.Mode.EXCLUDE)
+    void countsNoOtherStateAsLost(InstanceState state) {
+        survives(1, 100);
+        terminate(8, 2);
+        ended = ended.with(List.of(instance(3, state, 8)), NOW, true);
+
+        assertWaits("may get its quorum back: EC2 reports the instances of 1 of its 3 voters as terminated");
+    }
+
+    @Test
+    void remembersATerminatedInstanceThatEc2HasForgotten() {
+        survives(1, 100);
+        terminate(8, 2, 3);
+        ended = ended.with(
+                List.of(Samples.instance(2).id(), Samples.instance(3).id()).stream()
+                        .map(Instance::notFound)
+                        .toList(),
+                NOW,
+                true);
+
+        assertEquals(100, recovery().revision());
+        assertEquals(Set.of(), rule().toLookUp());
+    }
+
+    @Test
+    void waitsIfTheLastMemberKnowsOfVotersThatJoinedAfterTheLastSign() {
+        List<Member> later = List.of(A, C, Samples.member(4));
+        nodes.put(1, withoutQuorum(1, later));
+        terminate(8, 2, 3);
+
+        assertWaits("may get its quorum back");
+    }
+
+    @Test
+    void aMemberWithoutAKnownInstanceIsNeverLost() {
+        members = List.of(Samples.member(2, "etcd-b", "http://etcd-b.example:2380"));
+        terminate(3, 2);
+
+        assertWaits("may get its quorum back");
+    }
+
+    @Test
+    void waitsForAnInstanceThatHangsOrIsStoppedEvenIfNoListHasIt() {
+        loseAll(8);
+        backup(100);
+        nodes.put(7, HANGS);
+        outside.add(instance(8, InstanceState.STOPPED, 0));
+
+        assertWaits("cannot read which data these instances have: i-000000010, i-000000011");
+    }
+
+    @Test
+    void waitsForADetachedVoterThatIsLeft() {
+        members = List.of(B, C, Samples.member(4));
+        terminate(8, 2, 3);
+        backup(100);
+
+        assertWaits("cannot read which data these instances have: i-0000000d");
+    }
+
+    @Test
+    void waitsIfTheBackupHadFailedBeforeTheLoss() {
+        loseAll(8);
+        backup(40);
+
+        assertWaits(
+                "It has all writes until 2026-01-01T11:58:00Z, but the cluster may have served until 2026-01-01T12:00:08Z");
+    }
+
+    @Test
+    void waitsIfTheSignsEndLongBeforeTheLoss() {
+        loseAll(61);
+        backup(100);
+
+        assertWaits("is not proven to be recent");
+    }
+
+    @Test
+    void waitsIfTheOthersMayHaveServedWithoutTheLastMember() {
+        survives(1, 100);
+        terminate(61, 2, 3);
+
+        assertWaits("is not proven to be recent");
+    }
+
+    @Test
+    void aVoterThatHangsUntilItIsTerminatedCannotHaveServedAlone() {
+        survives(1, 100);
+        terminate(-500, 2);
+        terminate(600, 3);
+
+        assertEquals(Duration.ofSeconds(600), recovery().unproven());
+    }
+
+    @Test
+    void waitsIfTheLastMemberHasLessThanItOnceConfirmed() {
+        survives(1, 40);
+        terminate(-500, 2);
+        terminate(8, 3);
+
+        assertWaits("is not proven to be recent");
+    }
+
+    @Test
+    void doesNotCompareTheTimesOfEc2WithANodesClock() {
+        survives(1, 100);
+        ended = ended.with(
+                List.of(instance(2, InstanceState.TERMINATED, 8), instance(3, InstanceState.TERMINATED, 8)),
+                NOW,
+                false);
+
+        assertWaits("may have served until 2026-01-01T12:15:00Z");
+    }
+
+    @Test
+    void waitsWithoutASignOfTheTaggedCluster() {
+        loseAll(8);
+        backup(100);
+        tag = tag.replacedBy(new ClusterId(0xc2));
+
+        assertWaits("no recent sign of life");
+    }
+
+    @Test
+    void doesNotRestoreDataThatWasFoundToDiffer() {
+        survives(1, 100);
+        terminate(8, 2, 3);
+        agreement = new Agreement(Agreement.Verdict.DIFFERS, own.identity(), Optional.empty(), List.of());
+
+        assertWaits("may differ from that of the other members");
+    }
+
+    @Test
+    void leavesTheDataOfAnotherMemberToItsNodeWhichAlsoHasTheFirstTurn() {
+        members = List.of(B, C, Samples.member(4));
+        survives(4, 100);
+        terminate(8, 2, 3);
+
+        assertWaits("it is left to i-0000000d");
+        assertEquals(Duration.ofSeconds(15), rule().turn());
+    }
+
+    @Test
+    void waitsWhileTheGroupIsPausedOrShutDown() {
+        survives(1, 100);
+        terminate(8, 2, 3);
+
+        pause = Optional.of(Samples.pause());
+        assertWaits("has paused the group");
+
+        pause = Optional.empty();
+        desired = 0;
+        assertWaits("is being shut down");
+    }
+
+    @Test
+    void recoversARecoveredClusterOnlyAfterAnHour() {
+        survives(1, 100);
+        terminate(8, 2, 3);
+
+        tag = tag.withRecovery(recoveredBefore(3599));
+        assertWaits("itself came from an automatic recovery");
+
+        tag = tag.withRecovery(recoveredBefore(3600));
+        assertEquals(100, recovery().revision());
+    }
+
+    @Test
+    void neverTakesOverTheRestoreOfAnOperator() {
+        loseAll(8);
+        backup(100);
+        tag = ClusterTag.parse("restoring c2 on i-0000000b replaces c1 data:latest");
+
+        assertWaits("an operator has begun a restore on i-0000000b");
+    }
+
+    @Test
+    void takesOverAnAutomaticRestoreOnlyIfItsInstanceIsTerminated() {
+        loseAll(8);
+        backup(100);
+        tag = ClusterTag.parse("restoring c2 on i-0000000f replaces c1").withRecovery(recoveredBefore(30));
+        assertWaits("i-0000000f has begun it, and is not terminated");
+
+        terminate(880, 6);
+        assertEquals(100, recovery().revision());
+        assertFalse(Recovering.isInterruptedHere(seen()));
+    }
+
+    @Test
+    void finishesItsOwnRestoreWithoutSignsButNotDuringAPause() {
+        signs = List.of();
+        tag = ClusterTag.parse("restoring c2 on i-0000000a replaces c1").withRecovery(recoveredBefore(30));
+        assertEquals(Optional.empty(), rule().objection());
+
+        pause = Optional.of(Samples.pause());
+        assertTrue(rule().objection().isPresent());
+    }
+
+    @Test
+    void aGroupThatServesOrIsStillFormingIsNotDown() {
+        tag = ClusterTag.parse("forming c1");
+        assertFalse(Recovering.isDown(seen()));
+
+        tag = ClusterTag.of(CLUSTER);
+        assertTrue(Recovering.isDown(seen()));
+
+        nodes.put(1, Samples.serving(1, A));
+        assertFalse(Recovering.isDown(seen()));
+    }
+
+    private static Optional<Recovery> recoveredBefore(int seconds) {
+        Instant at = NOW.minusSeconds(seconds);
+        return Optional.of(new Recovery(at, Recovery.Source.BACKUP, 1, at, at));
+    }
+
+    private static SignOfLife sign(int at, long revision) {
+        return new SignOfLife(T0.plusSeconds(at), CLUSTER, revision);
+    }
+
+    private static Instance instance(int number, InstanceState state, int since) {
+        Instance running = Samples.instance(number);
+        return new Instance(
+                running.id(),
+                running.lifecycle(),
+                state,
+                running.address(),
+                Set.of(),
+                "a",
+                Optional.of(T0.plusSeconds(since)));
+    }
+
+    private static PeerState.Serving withoutQuorum(int number, List<Member> list) {
+        return Samples.serving(CLUSTER, new MemberId(number), list, Optional.empty(), false, false);
+    }
+
+    private void terminate(int at, int... numbers) {
+        ended = ended.with(
+                IntStream.of(numbers)
+                        .mapToObj(it -> instance(it, InstanceState.TERMINATED, at))
+                        .toList(),
+                NOW,
+                true);
+    }
+
+    private void loseAll(int at) {
+        members = List.of(B, C, Samples.member(4));
+        terminate(at, 2, 3, 4);
+    }
+
+    private void survives(int number, long revision) {
+        nodes.put(number, withoutQuorum(number, members));
+        own = number == 1 ? DataDirectory.of(A.id(), CLUSTER) : own;
+        data.add(Candidate.running(Samples.instance(number).id(), withoutQuorum(number, members), revision, seen()));
+    }
+
+    private void backup(long revision) {
+        data.add(new Candidate(
+                "snapshot",
+                "snapshot",
+                Candidate.Kind.SNAPSHOT,
+                new DataVersion(Optional.of(CLUSTER), revision, T0),
+                members.stream().map(Candidate.KnownMember::of).toList()));
+    }
+
+    private Observation seen() {
+        Map<Address, PeerState> peers = new HashMap<>();
+        nodes.forEach((number, state) -> peers.put(Samples.address(number), state));
+        List<Instance> instances = Stream.concat(nodes.keySet().stream().map(Samples::instance), outside.stream())
+                .toList();
+        Observation seen = Samples.observation(
+                NOW, Samples.SELF, new Group("etcd", desired, instances, Optional.of(tag)), own, peers);
+        return seen.with(Defaults.of(seen.continuity()).with("pause", pause).build());
+    }
+
+    private Recovering rule() {
+        List<Seat> seats = members.stream().map(it -> Seat.of(it, seen())).toList();
+        return new Recovering(seen(), new LastSigns(signs, seats), ended, agreement, NOW);
+    }
+
+    private Choice choice() {
+        return Choice.of(
+                Intent.plainLatest(), new Inventory(Optional.of("s3://bucket/etcd/"), Optional.of(seen()), data));
+    }
+
+    private Optional<Problem> objection() {
+        return rule().objection()
+                .or(() -> rule().objection(
+                                choice(), choice().chosen().orElseThrow().data()));
+    }
+
+    private Recovery recovery() {
+        assertEquals(Optional.empty(), objection());
+        return rule().recordOf(choice().chosen().orElseThrow().data());
+    }
+
+    private void assertWaits(String because) {
+        String why = objection().orElseThrow().text();
+        assertTrue(why.contains(because), why);
+    }
+}
