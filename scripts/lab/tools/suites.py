@@ -76,7 +76,7 @@ ALL = [
     java("own-data", "membership", "DamageIT WhoseDataIT"),
     java("rollback", "membership", "RolledBackVolumeIT"),
     java("compare", "membership backup", "CompareIT ConfirmedSnapshotIT EtcdCalibrationIT"),
-    java("periodic", "membership", "PeriodicIT LifecycleIT JoinIT"),
+    java("periodic", "membership", "PeriodicIT LifecycleIT LaunchHookIT JoinIT"),
     java("hand-work", "membership", "HandWorkIT OverruledTagIT EtcdsOwnOptionsIT"),
     java("faults", "membership", "BadDiskIT FailureIT FaultIT HandOverIT", needs_root=True),
     java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),

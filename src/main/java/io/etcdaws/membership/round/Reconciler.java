@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.launch.LaunchExtender;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
@@ -113,6 +114,7 @@ public final class Reconciler {
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<Observer.Command> observer;
     private final ActorRef<HookKeeper.Command> hookKeeper;
+    private final ActorRef<LaunchExtender.Command> launchExtender;
     private final ActorRef<Enactor.Command> enactor;
 
     private Reconciler(
@@ -135,6 +137,13 @@ public final class Reconciler {
         this.observer = spawn(Observer.create(environment, sources, scanner, timeLimit.narrow()), "observer");
         Workplace workplace = new Workplace(environment, parts.actuators(), context.getSelf(), timeLimit);
         this.hookKeeper = spawn(HookKeeper.create(workplace, sources.noticeWatcher()), "hook-keeper");
+        this.launchExtender = spawn(
+                LaunchExtender.create(
+                        environment.policy(),
+                        environment.clock(),
+                        scanner,
+                        parts.actuators().group()),
+                "launch-extender");
         this.enactor = spawn(Enactor.create(workplace, hookKeeper, parts.listener()), "enactor");
     }
 
@@ -249,6 +258,7 @@ public final class Reconciler {
     private Behavior<Command> onLockTried(Knowledge before, Node self, Optional<Contents> files) {
         if (files.isEmpty()) {
             timeLimit.tell(Awaited.LOCK);
+            launchExtender.tell(new LaunchExtender.LockedOut(self));
             return goOn(before, Outcome.waitFor("another etcd-aws process on this machine"));
         }
         Knowledge known = before.withFiles(files.get());
@@ -350,6 +360,7 @@ public final class Reconciler {
             return early ? goOn(known, Outcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
         }
         reporter.decided(decision);
+        launchExtender.tell(new LaunchExtender.Observed(seen));
         enactor.tell(new Enactor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
         return acting(known);
     }

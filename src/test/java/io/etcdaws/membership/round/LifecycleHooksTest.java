@@ -1,6 +1,7 @@
 package io.etcdaws.membership.round;
 
 import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.SELF;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Calls;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
@@ -26,9 +28,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests how periodic mode extends and completes lifecycle hooks. */
+/** Tests how a run extends and completes lifecycle hooks. */
 class LifecycleHooksTest extends PeriodicFixture {
+    private static final String RESTORING = "restoring c2 on " + SELF.id() + " replaces c1";
+
     @Test
     void holdsAHookInTimeHoweverLongTheIntervalIs() {
         converged();
@@ -184,5 +190,84 @@ class LifecycleHooksTest extends PeriodicFixture {
         scanned(tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new)));
 
         assertEquals(List.of("stream saved", "start allowed", "etcd ended", "files saved"), files.done);
+    }
+
+    private static Group aloneWithTag(String lifecycle, String tag) {
+        Instance self = instance(SELF.id().value(), "10.0.0.1", lifecycle, InstanceState.RUNNING);
+        return new Group("etcd", 1, List.of(self), Optional.of(ClusterTag.parse(tag)));
+    }
+
+    private Group afterTotalLoss() {
+        etcd.answer(1, new NotServing());
+        return aloneWithTag("Pending:Wait", "c1");
+    }
+
+    private void expectLaunchHeartbeat() {
+        groupActions.asked("hold LAUNCHING").complete("extended");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ONCE", "PERIODIC"})
+    void extendsTheLaunchHookAfterATotalLossButNotInEachRound(Mode mode) {
+        start(mode, afterTotalLoss());
+        expectLaunchHeartbeat();
+        pass(Duration.ofSeconds(1));
+        scanned(afterTotalLoss());
+        groupActions.expectNone();
+        pass(Duration.ofSeconds(10));
+        scanned(afterTotalLoss());
+        expectLaunchHeartbeat();
+    }
+
+    @Test
+    void aPlanExtendsNoLaunchHook() {
+        start(Mode.PLAN, afterTotalLoss());
+        assertEquals(1, outcomes.size());
+        groupActions.expectNone();
+    }
+
+    @Test
+    void aRefusedLaunchHeartbeatFailsNoRoundAndIsTriedAgain() {
+        start(Mode.ONCE, afterTotalLoss());
+        groupActions.asked("hold LAUNCHING").completeExceptionally(AwsFailures.of(Kind.DENIED, "not allowed"));
+        pass(Duration.ofSeconds(10));
+        scanned(afterTotalLoss());
+        expectLaunchHeartbeat();
+        assertEquals(List.of(), outcomes);
+    }
+
+    @Test
+    void stopsExtendingTheLaunchHookWhenTheRoundsFail() {
+        start(Mode.PERIODIC, afterTotalLoss());
+        expectLaunchHeartbeat();
+        pass(INTERVAL);
+        scanFails(Kind.UNREACHABLE);
+        groupActions.expectNone();
+    }
+
+    @Test
+    void extendsTheLaunchHookWhileARestoreHasHadTheLockSinceTheStart() {
+        files.lockedByAnother = true;
+        start(Mode.PERIODIC);
+        for (int beat = 0; beat < 2; beat++) {
+            aws.expectNoMessage(Duration.ZERO);
+            pass(Duration.ofSeconds(10));
+            scanned(aloneWithTag("Pending:Wait", RESTORING));
+            expectLaunchHeartbeat();
+        }
+        pass(Duration.ofSeconds(10));
+        scanned(aloneWithTag("Pending:Wait", "c2"));
+        groupActions.expectNone();
+    }
+
+    @Test
+    void aNodeInServiceStopsAskingAwsWhileItWaitsForTheLock() {
+        files.lockedByAnother = true;
+        start(Mode.PERIODIC);
+        pass(Duration.ofSeconds(10));
+        scanned(aloneWithTag("InService", RESTORING));
+        pass(INTERVAL);
+        aws.expectNoMessage(Duration.ZERO);
+        groupActions.expectNone();
     }
 }

@@ -1,0 +1,82 @@
+package io.etcdaws.membership.rules.lifecycle;
+
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Transition;
+import java.util.Optional;
+
+/**
+ * When the launch hook of this instance is extended: while the node waits for a restore, or runs one. A replacement would have to wait,
+ * too. If a cluster may serve, the hook expires, so that the group replaces a node that fails to join.
+ */
+public final class LaunchHook {
+    private static final String RESTORING = "a restore has not finished";
+
+    private LaunchHook() {}
+
+    /** Why the hook is extended; empty if it is not. */
+    public static Optional<String> whyExtended(Observation seen, Policy policy) {
+        if (!holds(seen.group(), seen.self().id())) {
+            return Optional.empty();
+        }
+        if (UnfinishedRestore.in(seen).isPresent()) {
+            return Optional.of(RESTORING);
+        }
+        FoundClusters found = ClusterFinder.findApartFromAlarm(seen);
+        if (found.serves() || mayServeUnseen(found, seen)) {
+            return Optional.empty();
+        }
+        if (hasHadCluster(found, seen)) {
+            return Optional.of("the group's cluster is down, and may need a restore");
+        }
+        return policy.restoreFrom().filter(any -> seen.tag().isEmpty()).map(any -> "the group needs its first restore");
+    }
+
+    /** The same without an observation. A restore holds the local lock, so its own node makes no observations. */
+    public static Optional<String> whyExtended(Group group, InstanceId self) {
+        return group.clusterTag()
+                .flatMap(ClusterTag::restore)
+                .filter(any -> holds(group, self))
+                .map(any -> RESTORING);
+    }
+
+    /** Whether the instance waits at the hook on its way into service, and not into the warm pool. */
+    public static boolean holds(Group group, InstanceId instance) {
+        return group.find(instance)
+                .filter(Instance::expected)
+                .flatMap(Instance::lifecycle)
+                .filter(state -> state.waitsAt(Transition.LAUNCHING))
+                .isPresent();
+    }
+
+    private static boolean hasHadCluster(FoundClusters found, Observation seen) {
+        return seen.tag().filter(tag -> !tag.forming()).isPresent()
+                || !found.ids().isEmpty()
+                || seen.continuity().clusterSeen().isPresent();
+    }
+
+    /**
+     * Whether the instances that this node cannot read may be a quorum. Without a member list, one is enough. An instance at the launch
+     * hook does not count, because a healthy voter would have completed the hook.
+     */
+    private static boolean mayServeUnseen(FoundClusters found, Observation seen) {
+        long unreadable = seen.otherInstances()
+                .filter(other -> other.state() == InstanceState.RUNNING && !holds(seen.group(), other.id()))
+                .flatMap(other -> seen.etcdOn(other).stream())
+                .filter(etcd -> etcd instanceof Silent || etcd instanceof Rejected)
+                .count();
+        int voters = found.view().map(view -> view.voters().size()).orElse(1);
+        return unreadable >= ClusterView.quorumOf(voters);
+    }
+}
