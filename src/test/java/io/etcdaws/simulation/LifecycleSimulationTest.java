@@ -44,6 +44,14 @@ final class LifecycleSimulationTest {
         assertShows("decided to remove", List.of(Option.DRAINING), step(Kind.SCALE_TO_ONE, 1));
     }
 
+    /** A node reports itself as ready only if its hook has not expired, and the wait lasts three timeouts of the model. */
+    @Test
+    void newInstancesKeepTheirLaunchHooksUntilALostClusterIsRestored() {
+        KeptSchedule.of(1, 3, EtcdModel.Version.V3_5, FORMED + 200_000, Option.HOOKS, Option.SNAPSHOTS)
+                .at(FORMED, Kind.LOSE_ALL, 0, 1)
+                .assertAlwaysReaches(3, "LOSE_ALL", "all faults stop", "report this instance as ready");
+    }
+
     @Test
     void aShutdownSavesALastSnapshot() {
         assertShows("saved the last snapshot", List.of(Option.HOOKS, Option.SNAPSHOTS), step(Kind.SHUT_DOWN, 40));
