@@ -38,7 +38,7 @@ public final class ClusterFinder {
                 .toList();
         List<Serving> healthy =
                 only(answers, Serving.class).filter(Serving::healthy).toList();
-        return healthy.isEmpty() ? findWithoutQuorum(answers, peers) : findWithQuorum(healthy, peers);
+        return healthy.isEmpty() ? findWithoutQuorum(answers, peers, group) : findWithQuorum(healthy, peers, group);
     }
 
     /** Like {@link Observation#clusters}, but a cluster that has a leader counts as serving although it has the alarm CORRUPT. */
@@ -72,14 +72,14 @@ public final class ClusterFinder {
         return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
     }
 
-    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<Address, PeerState> peers) {
+    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<Address, PeerState> peers, Group group) {
         List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
         if (ids.size() > 1) {
             return new FoundClusters(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty());
         }
         Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
-                .map(source -> view(source.cluster(), source.members(), source.leader(), peers));
+                .map(source -> view(source.cluster(), source.members(), source.leader(), peers, group));
         return new FoundClusters(view.isPresent() ? Kind.QUORUM : Kind.NO_RELIABLE_LIST, ids, view);
     }
 
@@ -120,7 +120,8 @@ public final class ClusterFinder {
         return one.size() == other.size() && new HashSet<>(one).equals(new HashSet<>(other));
     }
 
-    private static FoundClusters findWithoutQuorum(List<PeerState> answers, Map<Address, PeerState> peers) {
+    private static FoundClusters findWithoutQuorum(
+            List<PeerState> answers, Map<Address, PeerState> peers, Group group) {
         List<ClusterId> ids = only(answers, MemberWithData.class)
                 .map(MemberWithData::cluster)
                 .distinct()
@@ -134,26 +135,39 @@ public final class ClusterFinder {
                 .map(Serving::members)
                 .or(() -> only(answers, HoldsData.class).map(HoldsData::members).findFirst())
                 .orElse(List.of());
-        return new FoundClusters(Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers)));
+        return new FoundClusters(
+                Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers, group)));
     }
 
     private static ClusterView view(
-            ClusterId id, List<Member> members, Optional<MemberId> leader, Map<Address, PeerState> peers) {
+            ClusterId id, List<Member> members, Optional<MemberId> leader, Map<Address, PeerState> peers, Group group) {
         Map<MemberId, PeerState> states = new HashMap<>();
         members.forEach(member -> states.put(member.id(), stateOf(member, id, peers)));
         Set<MemberId> moved = members.stream()
-                .filter(member -> hasMoved(member, id, peers))
+                .filter(member -> hasMoved(member, id, peers, group))
                 .map(Member::id)
                 .collect(Collectors.toSet());
         return new ClusterView(id, members, leader, states, moved);
     }
 
-    /** Whether a member serves at another address than its peer URLs say. */
-    private static boolean hasMoved(Member member, ClusterId cluster, Map<Address, PeerState> peers) {
-        return whereItServes(member.id(), cluster, peers).isPresent()
+    /**
+     * Whether a member serves at another address than its peer URLs say. An answer at a local host proves nothing for other machines,
+     * so it does not count for a member that also answers at the address of an instance.
+     */
+    private static boolean hasMoved(Member member, ClusterId cluster, Map<Address, PeerState> peers, Group group) {
+        List<Address> answering = peers.keySet().stream()
+                .filter(address -> isMember(peers.get(address), member.id(), cluster))
+                .toList();
+        List<Address> ofInstances = answering.stream()
+                .filter(address -> group.findAt(address).isPresent())
+                .toList();
+        List<Address> forLocalHosts = ofInstances.isEmpty() ? answering : ofInstances;
+        return !answering.isEmpty()
                 && member.peerUrls().stream()
                         .map(PeerUrl::host)
-                        .noneMatch(host -> host.isName() || isMember(peers.get(host), member.id(), cluster));
+                        .noneMatch(host -> host.isLocal()
+                                ? forLocalHosts.contains(host)
+                                : host.isName() || answering.contains(host));
     }
 
     public static boolean isMember(@Nullable PeerState state, MemberId member, ClusterId cluster) {
@@ -169,12 +183,12 @@ public final class ClusterFinder {
                 .orElseGet(() -> stateAtItsUrls(member, cluster, peers));
     }
 
-    /** The address at which an etcd answers with this member's id. It may differ from the peer URL. */
+    /** The address at which an etcd answers with this member's id. It may differ from the peer URL, and is local only if no other answers. */
     public static Optional<Address> whereItServes(MemberId member, ClusterId cluster, Map<Address, PeerState> peers) {
         return peers.entrySet().stream()
                 .filter(peer -> isMember(peer.getValue(), member, cluster))
                 .map(Map.Entry::getKey)
-                .min(Comparator.naturalOrder());
+                .min(Comparator.comparing(Address::isLocal).thenComparing(Comparator.naturalOrder()));
     }
 
     private static PeerState stateAtItsUrls(Member member, ClusterId cluster, Map<Address, PeerState> peers) {

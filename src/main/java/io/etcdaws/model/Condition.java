@@ -64,6 +64,8 @@ public record Condition(Kind kind, Problem problem) {
         EVEN_VOTERS(CheckName.GROUP),
         /** No quorum, because instances have new addresses. */
         MOVED_WITHOUT_QUORUM(CheckName.CLUSTER),
+        /** No other instance can reach a voter at its peer URLs. */
+        UNUSABLE_PEER_URL(CheckName.CLUSTER),
         /** etcd on this node waits for a cluster that can no longer form. */
         VOID_BOOTSTRAP(CheckName.CLUSTER),
         /** The group's tag names another cluster than the one that serves, or cannot be read. */

@@ -108,6 +108,11 @@ final class Faults {
                 Optional.ofNullable(machine.etcd)
                         .flatMap(SimulatedEtcd::own)
                         .ifPresent(member -> byOperator(new MembershipChange.Remove(member)));
+            case LIST_AT_LOCALHOST ->
+                Optional.ofNullable(machine.etcd)
+                        .flatMap(SimulatedEtcd::own)
+                        .ifPresent(member -> byOperator(
+                                new MembershipChange.Update(member, PeerUrl.parse("http://localhost:2380"))));
             case OPERATOR_ADDS ->
                 byOperator(new MembershipChange.Add(
                         PeerUrl.parse("http://10.9.9." + step.amount() + ":2380"), step.amount() % 2 == 0));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,19 @@ final class HandWorkSimulationTest {
             names = {"RETIRE", "INTERRUPT"})
     void aDeadMemberGoesDuringAPauseIfAnotherMustLeave(Kind notice) {
         assertConvergesDuringPause(new Step(80_000, Kind.TERMINATE, 0, 1), new Step(130_000, notice, 0, 1));
+    }
+
+    @Test
+    void aSecondNodeJoinsOnlyAfterThePeerUrlAtLocalhostIsCorrected() {
+        KeptSchedule.of(1, 1, EtcdModel.Version.V3_5, 180_000, Plan.Option.HOOKS)
+                .at(60_000, Kind.LIST_AT_LOCALHOST, 0, 1)
+                .at(60_001, Kind.SCALE_OUT, 0, 1)
+                .assertReaches(
+                        "LIST_AT_LOCALHOST",
+                        "wait for a correct peer URL",
+                        "sends: change the peer URL of i-00000001",
+                        "sends: add ",
+                        "sends: promote i-00000002");
     }
 
     private void assertConvergesDuringPause(Step... steps) {

@@ -209,6 +209,8 @@ public record Step(long at, Kind kind, int who, int amount) {
 
         // Only kept schedules get these. A seed reaches their situations by rare luck.
 
+        /** The machine's voter gets etcd's default peer URL, which leads each machine to itself. */
+        LIST_AT_LOCALHOST,
         /** The store loses the data of its newest snapshot, and keeps the description. */
         LOSE_NEWEST_SNAPSHOT,
         /** A client writes when the program, after its next snapshot, first asks another member for its revision. */

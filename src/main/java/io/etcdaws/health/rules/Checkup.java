@@ -99,7 +99,8 @@ public final class Checkup {
     /** All checks, at least one line for each. Only a member checks its own machine. */
     public static List<Check> of(Observation seen, Policy policy, Facts facts) {
         boolean isMember = policy.role() == Policy.Role.MEMBER;
-        Checklist list = new Checklist(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen), facts);
+        Checklist list =
+                new Checklist(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen, policy), facts);
         EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
         MachineChecks machine = new MachineChecks(seen, facts, list);
         new GroupChecks(seen, facts, isMember, list).checkAws();

@@ -60,7 +60,7 @@ public final class Conditions {
         Conditions conditions = new Conditions(observation);
         conditions.checkSeveralClusters();
         if (policy.role() == Role.MEMBER) {
-            conditions.checkAsMember();
+            conditions.checkAsMember(policy);
             SecondCluster.condition(observation, policy).ifPresent(conditions.conditions::add);
             Rebuilding.condition(observation, policy).ifPresent(conditions.conditions::add);
         }
@@ -70,10 +70,10 @@ public final class Conditions {
     }
 
     /** What the members report about the whole cluster, for a machine that is none of them. */
-    public static List<Condition> fromOutside(Observation observation) {
+    public static List<Condition> fromOutside(Observation observation, Policy policy) {
         Conditions conditions = new Conditions(observation);
         conditions.checkSeveralClusters();
-        conditions.checkAsMember();
+        conditions.checkAsMember(policy);
         return conditions.conditions;
     }
 
@@ -90,7 +90,7 @@ public final class Conditions {
                 .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 
-    private void checkAsMember() {
+    private void checkAsMember(Policy policy) {
         observation.pause().ifPresent(pause -> add(Kind.PAUSED, pause.describe(), Pause.TO_END));
         checkFewZones();
         checkVoidBootstrap();
@@ -106,6 +106,7 @@ public final class Conditions {
         FoundClusters found = observation.clusters();
         found.withQuorum().ifPresent(view -> {
             view.members().forEach(member -> checkForeignMember(member, view));
+            UnusablePeerUrl.in(view, observation).forEach(it -> conditions.add(it.condition(policy)));
             checkVersionSkew(view);
             checkNoSpace(view);
             checkEvenVoters(view);

@@ -88,11 +88,23 @@ final class InitialClusters {
         return existing(observation.self(), entries(view.members(), Self.in(view, observation), observation));
     }
 
-    /** The original list and token of the cluster. An etcd without data cannot form another cluster with it. */
+    /**
+     * The original list and token of the cluster. An etcd without data cannot form another cluster with it. A local peer URL of this node
+     * is never written, because etcd could then listen only there.
+     */
     static InitialCluster toFormAgain(ClusterView view, Observation observation, Policy policy) {
+        Optional<Member> own = Self.in(view, observation);
+        if (own.filter(it -> isListedAsLocal(it, observation)).isPresent()) {
+            return toRestart(observation, policy);
+        }
         String token = tokenOf(view.id(), view.members(), observation, policy).orElse(policy.clusterToken());
-        InitialCluster file = adopted(view.members(), Self.in(view, observation), token, observation);
+        InitialCluster file = adopted(view.members(), own, token, observation);
         return EtcdsOwnToken.mayBe(token, policy) ? file.withoutToken() : file;
+    }
+
+    private static boolean isListedAsLocal(Member own, Observation observation) {
+        return !Self.isHere(own, observation)
+                && own.peerUrls().stream().allMatch(url -> url.host().isLocal());
     }
 
     /** The list of a cluster that is forming, and lists this node. */

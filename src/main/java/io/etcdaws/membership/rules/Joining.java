@@ -44,6 +44,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         return joining.checkAdmission()
                 .or(joining::removeDeadMember)
                 .or(joining::waitForOtherJoins)
+                .or(joining::waitForUsablePeerUrl)
                 .orElseGet(joining::add);
     }
 
@@ -147,6 +148,16 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 .map(member -> Wait.forOthers(
                         "etcd to start on " + member + ", or for that instance to be terminated",
                         reason("another node is joining, and only one can join at a time")));
+    }
+
+    /** A new etcd exits unless it reaches a member at its peer URL. */
+    private Optional<Decision> waitForUsablePeerUrl() {
+        List<UnusablePeerUrl> unusable = UnusablePeerUrl.in(view, observation);
+        return unusable.stream()
+                .filter(any -> unusable.size() == view.voters().size())
+                .findFirst()
+                .map(it ->
+                        Wait.forOthers("a correct peer URL of " + it.voter(), it.fix(policy), reason(it.describe())));
     }
 
     private Decision add() {

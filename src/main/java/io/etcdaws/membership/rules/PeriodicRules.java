@@ -9,7 +9,6 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.RootVolume;
-import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
@@ -19,12 +18,8 @@ import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Periodic;
-import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.PeerUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -141,42 +136,12 @@ final class PeriodicRules {
     }
 
     Optional<Decision> correctPeerUrl() {
-        return view.voters().stream()
-                .filter(Member::started)
-                .flatMap(voter -> newAddressOf(voter).stream()
-                        .filter(address -> view.members().stream().noneMatch(other -> other.isAt(address)))
-                        .map(policy::peerUrl)
-                        .filter(url -> view.keepsQuorumWhileAway(voter) || isSureOf(url, voter))
-                        .map(url -> new Update(voter, url)))
+        return UnusablePeerUrl.in(view, observation).stream()
+                .filter(it -> it.instance().expected() && it.mayChangeTo(policy.peerUrl(it.address()), view))
                 .findFirst()
-                .map(update -> turn.take(
-                        update,
-                        reason(
-                                Rule.CORRECT_PEER_URL,
-                                "the instance of " + update.member() + " has a new address, "
-                                        + update.peerUrl().host() + ", and its etcd answers there")));
-    }
-
-    /**
-     * Whether the new URL of a voter is certainly right. In a cluster of one or two, a wrong URL would cost the quorum,
-     * so the etcd must have just answered there, and only the host may differ.
-     */
-    private boolean isSureOf(PeerUrl url, Member voter) {
-        return view.voters().size() <= 2
-                && view.voters().stream().allMatch(view::healthy)
-                && voter.peerUrls().stream().anyMatch(old -> old.differsOnlyInHost(url));
-    }
-
-    /** The new address of a voter whose peer URLs are outdated, if its etcd answers there. */
-    private Optional<Address> newAddressOf(Member voter) {
-        return InstanceId.fromName(voter.name())
-                .flatMap(observation.group()::find)
-                .filter(Instance::expected)
-                .filter(instance -> voter.peerUrls().stream()
-                        .map(PeerUrl::host)
-                        .noneMatch(host -> host.isName() || instance.isAt(host)))
-                .flatMap(Instance::address)
-                .filter(address -> ClusterFinder.isMember(observation.peers().get(address), voter.id(), view.id()));
+                .map(it -> turn.take(
+                        new Update(it.voter(), policy.peerUrl(it.address())),
+                        reason(Rule.CORRECT_PEER_URL, it.describe())));
     }
 
     Optional<Decision> replaceRootVolume() {

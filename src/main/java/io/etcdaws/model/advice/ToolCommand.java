@@ -47,6 +47,10 @@ public final class ToolCommand {
         return Words.of("etcdctl member remove", member);
     }
 
+    public static ShellCommand setPeerUrl(MemberId member, String url) {
+        return Words.of("etcdctl member update", member, "--peer-urls=" + url);
+    }
+
     /** The operator must replace MEMBER_ID. */
     public static ShellCommand setPeerUrl(String url) {
         return Words.of("etcdctl member update MEMBER_ID", "--peer-urls=" + url);

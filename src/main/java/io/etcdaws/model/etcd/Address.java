@@ -16,6 +16,8 @@ public record Address(String host) implements Comparable<Address> {
             Pattern.compile("(25[0-5]|(2[0-4]|1\\d|[1-9]|)\\d)(\\.(25[0-5]|(2[0-4]|1\\d|[1-9]|)\\d)){3}");
     private static final Pattern DNS_NAME =
             Pattern.compile("[a-z0-9_]([a-z0-9_-]{0,62})(\\.[a-z0-9_]([a-z0-9_-]{0,62}))*");
+    private static final Pattern LOCAL = Pattern.compile("127(\\.\\d+){3}|0\\.0\\.0\\.0|(0:){7}[01]"
+            + "|(.+\\.)?localhost|localhost[46]?(\\.localdomain[46]?)?|ip6-(localhost|loopback)");
 
     /** Reads an address literal or a DNS name. Other text causes an {@link IllegalArgumentException}. */
     public static Address parse(String text) {
@@ -51,6 +53,11 @@ public record Address(String host) implements Comparable<Address> {
     /** Whether this is a DNS name. */
     public boolean isName() {
         return !isIpv6() && !FOUR_NUMBERS.matcher(host).matches();
+    }
+
+    /** Whether this host leads each machine to itself: a loopback address, one of its usual names, or the wildcard address. */
+    public boolean isLocal() {
+        return LOCAL.matcher(host).matches();
     }
 
     /** The host as part of a URL, with brackets for IPv6. */
