@@ -1,6 +1,7 @@
 package io.etcdaws.sandbox.aws;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * An emulated instance.
@@ -9,8 +10,16 @@ import java.time.Instant;
  * @param lifecycle empty after it has left the group
  * @param state its state in EC2, such as {@code running}
  * @param since when it reached its lifecycle state
+ * @param endedAt when its termination began in EC2
  */
-public record CloudInstance(int number, String address, String zone, String lifecycle, String state, Instant since) {
+public record CloudInstance(
+        int number,
+        String address,
+        String zone,
+        String lifecycle,
+        String state,
+        Instant since,
+        Optional<Instant> endedAt) {
     static final String PENDING = "Pending";
     static final String PENDING_WAIT = "Pending:Wait";
     static final String IN_SERVICE = "InService";
@@ -22,6 +31,10 @@ public record CloudInstance(int number, String address, String zone, String life
     static final String RUNNING = "running";
     static final String SHUTTING_DOWN = "shutting-down";
     static final String TERMINATED = "terminated";
+
+    public CloudInstance(int number, String address, String zone, String lifecycle, String state, Instant since) {
+        this(number, address, zone, lifecycle, state, since, Optional.empty());
+    }
 
     public String id() {
         return String.format("i-%08x", number);
@@ -54,6 +67,10 @@ public record CloudInstance(int number, String address, String zone, String life
     }
 
     boolean over() {
+        return isOver(state);
+    }
+
+    private static boolean isOver(String state) {
         return state.equals(SHUTTING_DOWN) || state.equals(TERMINATED);
     }
 
@@ -66,6 +83,7 @@ public record CloudInstance(int number, String address, String zone, String life
     }
 
     CloudInstance moved(String newLifecycle, String newState, Instant now) {
-        return new CloudInstance(number, address, zone, newLifecycle, newState, now);
+        Optional<Instant> ended = isOver(newState) ? Optional.of(endedAt.orElse(now)) : Optional.empty();
+        return new CloudInstance(number, address, zone, newLifecycle, newState, now, ended);
     }
 }

@@ -4,6 +4,8 @@ import static io.etcdaws.sandbox.aws.Xml.element;
 import static io.etcdaws.sandbox.aws.Xml.list;
 import static io.etcdaws.sandbox.aws.Xml.text;
 
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -13,6 +15,9 @@ import java.util.function.Function;
 record Ec2Api(Cloud cloud) {
     private static final String NAMESPACE = "http://ec2.amazonaws.com/doc/2016-11-15/";
     private static final String ITEM = "item";
+    private static final DateTimeFormatter REASON = DateTimeFormatter.ofPattern(
+                    "'User initiated ('uuuu-MM-dd HH:mm:ss 'GMT)'")
+            .withZone(ZoneOffset.UTC);
 
     private static final Map<String, Function<CloudInstance, String>> FILTERS = Map.of(
             "instance-id",
@@ -55,6 +60,7 @@ record Ec2Api(Cloud cloud) {
     private static String instance(CloudInstance instance) {
         return text("instanceId", instance.id())
                 + element("instanceState", text("name", instance.state()))
+                + text("reason", instance.endedAt().map(REASON::format).orElse(""))
                 + element("placement", text("availabilityZone", instance.zone()))
                 + (instance.over() ? "" : text("vpcId", "vpc-00000001") + text("privateIpAddress", instance.address()));
     }

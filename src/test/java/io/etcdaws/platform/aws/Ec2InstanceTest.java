@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +22,25 @@ import software.amazon.awssdk.services.ec2.model.InstancePrivateIpAddress;
 
 class Ec2InstanceTest {
     private final Instance.Builder instance = Instance.builder().instanceId("i-00000001");
+
+    @ParameterizedTest
+    @CsvSource({
+        "terminated, User initiated (2026-12-31 03:12:09 GMT), 2026-12-31T03:12:09Z",
+        "shutting-down, Service initiated (2026-12-31 03:12:09 GMT), 2026-12-31T03:12:09Z",
+        "stopped, User initiated (2026-12-31 03:12:09 GMT),",
+        "terminated, User initiated (2026-13-31 03:12:09 GMT),",
+        "terminated, User initiated,",
+        "terminated,,"
+    })
+    void readsTheTimeOfATerminationFromItsReason(String state, @Nullable String reason, @Nullable Instant expected) {
+        Instance described = instance.state(it -> it.name(state))
+                .stateTransitionReason(reason)
+                .build();
+
+        assertEquals(
+                Optional.ofNullable(expected),
+                new Ec2Instance(described, IpFamily.AUTO).toInstance().endedAt());
+    }
 
     private static InstanceNetworkInterface nic(
             int index, List<InstancePrivateIpAddress> ipv4, InstanceIpv6Address... ipv6) {

@@ -8,6 +8,7 @@ import io.etcdaws.platform.http.Network;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
+import software.amazon.awssdk.services.ec2.Ec2AsyncClient;
 
 /** Instances and their metadata. {@code test_sandbox.py} compares the answers of the APIs with those of moto. */
 class EmulatedAwsTest {
@@ -66,6 +68,25 @@ class EmulatedAwsTest {
         complete("etcd-aws-terminate", "i-00000001");
         pass(2);
         assertEquals(2, group().instances().size());
+    }
+
+    @Test
+    void tellsWhenATerminationBegan() {
+        Ec2AsyncClient ec2 = Ec2AsyncClient.builder()
+                .region(Region.US_EAST_1)
+                .endpointOverride(apis)
+                .credentialsProvider(credentials)
+                .httpClient(http)
+                .build();
+        cloud.lose("i-00000001");
+        pass(60);
+
+        List<String> reasons =
+                ec2.describeInstances(it -> it.instanceIds("i-00000001", "i-00000002")).join().reservations().stream()
+                        .map(it -> it.instances().get(0).stateTransitionReason())
+                        .toList();
+
+        assertEquals(List.of("User initiated (2026-01-01 00:00:02 GMT)", ""), reasons);
     }
 
     @Test
