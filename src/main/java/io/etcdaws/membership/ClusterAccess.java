@@ -4,9 +4,11 @@ import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
@@ -31,6 +33,7 @@ import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +61,7 @@ public final class ClusterAccess {
     private final Session session;
     private final Settings settings;
     private final HttpEtcdClient client;
+    private final Set<InstanceId> terminated = new HashSet<>();
     private boolean hasCredentials;
     private @Nullable AwsGroupSource aws;
     private @Nullable Running running;
@@ -70,6 +74,7 @@ public final class ClusterAccess {
             throw new IllegalArgumentException("the settings of a command must only allow it to observe");
         }
         this.client = new HttpEtcdClient(session.system(), settings.etcd(), Credentials.none());
+        session.atEnd(client::closeConnections);
     }
 
     public static ClusterAccess of(Session session) {
@@ -80,7 +85,9 @@ public final class ClusterAccess {
     public Observation observe() throws CommandFailed {
         if (running == null || running.failure().isDone()) {
             String command = session.invocation().command().usage().name();
-            running = start(OpenConditions.ofCommand(command), Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
+            OpenConditions conditions =
+                    session.isInPeriodicMode() ? OpenConditions.unlogged() : OpenConditions.ofCommand(command);
+            running = start(conditions, Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
         return ask(running);
     }
@@ -107,7 +114,7 @@ public final class ClusterAccess {
     private Observation ask(Running run) throws CommandFailed {
         CompletableFuture<Observation> answer = AskPattern.<Inquirer.Command, Observation>ask(
                         run.inquirer(),
-                        Inquirer.Look::new,
+                        replyTo -> new Inquirer.Look(Set.copyOf(terminated), replyTo),
                         settings.reconcile().timeout().plus(MARGIN),
                         session.system().scheduler())
                 .toCompletableFuture();
@@ -116,6 +123,13 @@ public final class ClusterAccess {
         }
         Observation seen = answer.join();
         last = Optional.of(seen);
+        seen.clusters()
+                .view()
+                .ifPresent(view -> view.members().stream()
+                        .filter(member -> ClusterFinder.isUnresponsive(view.stateOf(member)))
+                        .flatMap(member -> seen.sightingOf(member).stream())
+                        .filter(sighting -> sighting.state() == InstanceState.TERMINATED)
+                        .forEach(sighting -> sighting.instance().ifPresent(terminated::add)));
         hasCredentials = true;
         return seen;
     }
@@ -155,7 +169,12 @@ public final class ClusterAccess {
     }
 
     public Map<InstanceId, Instance> lookUp(Node self, Set<InstanceId> ids) throws CommandFailed {
-        return await(() -> aws().lookUp(self, ids, Set.of())).byId();
+        Map<InstanceId, Instance> found =
+                await(() -> aws().lookUp(self, ids, Set.of())).byId();
+        found.values().stream()
+                .filter(it -> it.state() == InstanceState.TERMINATED)
+                .forEach(it -> terminated.add(it.id()));
+        return found;
     }
 
     public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {

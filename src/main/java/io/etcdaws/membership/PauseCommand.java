@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Pause;
@@ -23,6 +24,7 @@ import io.etcdaws.platform.os.Retry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Pauses the group, and waits until all nodes obey. */
 public final class PauseCommand implements Change<PauseRequest> {
@@ -108,14 +110,19 @@ public final class PauseCommand implements Change<PauseRequest> {
                 : report("", pause, missing)
                         .failing(
                                 ExitCode.TIMED_OUT,
-                                whyUnconfirmed(wait, round, endsFirst ? FOR : Options.TIMEOUT)
+                                whyUnconfirmed(session, wait, round, endsFirst ? FOR : Options.TIMEOUT)
                                         .after((endsFirst ? "the pause has ended, and" : "the group is paused, but")
                                                 + " these nodes have not confirmed it: " + String.join(", ", missing)
                                                 + ". "));
     }
 
     /** A node is only at fault if it has had the time to read the pause, and to confirm it. */
-    private static Problem whyUnconfirmed(Duration waited, Duration round, Option<Duration> limit) {
+    private static Problem whyUnconfirmed(Session session, Duration waited, Duration round, Option<Duration> limit) {
+        Optional<UnfinishedRestore> restore =
+                ClusterAccess.of(session).lastSeen().flatMap(UnfinishedRestore::in);
+        if (restore.isPresent()) {
+            return restore.get().problem().after("A pause does not stop a restore that has begun, and ");
+        }
         return waited.compareTo(round.multipliedBy(ROUNDS_TO_CONFIRM)) < 0
                 ? Problem.of("A node reads the pause only every " + Describe.duration(round)
                         + ". Run this again with a longer " + limit.name() + ", or without it")

@@ -34,21 +34,30 @@ import java.util.function.Supplier;
 public final class RecoveryJob implements Job<RecoveryJob.State> {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    private static final Duration UNTIL_ANNOUNCED_AGAIN = Duration.ofMinutes(3);
     private static final Duration DEADLINE = Duration.ofHours(4);
 
     /** A refused restore may have read much of the backup. So it may take only a small part of the time. */
     private static final int PAUSE_PER_EFFORT = 5;
 
+    private static final Problem RESTORING = Problem.of("the automatic recovery is restoring the cluster on this node");
+
     /**
      * The times are on the monotonic clock.
      *
-     * @param due when this node may restore if it has the first turn; empty while the rule objects
+     * @param countdown empty until a restore has been announced
+     * @param begins when this node's announced restore begins; empty while it waits
      * @param news when the restore begins, or why it waits
      */
-    public record State(Terminations ended, Optional<Due> due, Instant nextLook, Optional<Problem> news) {}
+    public record State(
+            Terminations ended,
+            Optional<Countdown> countdown,
+            Optional<Instant> begins,
+            Instant nextLook,
+            Optional<Problem> news) {}
 
-    /** A moment on both clocks, so that a message does not change with the wall clock. */
-    public record Due(Instant at, Instant byWallClock) {}
+    /** The end of {@code recovery.after}. It is on both clocks, so that a message does not change with the wall clock. */
+    public record Countdown(Instant end, Instant byWallClock) {}
 
     private final BackupParts parts;
     private final Supplier<RestoreAccess> restores;
@@ -62,7 +71,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
 
     @Override
     public State initial() {
-        return new State(Terminations.NONE, Optional.empty(), Instant.MIN, Optional.empty());
+        return new State(Terminations.NONE, Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty());
     }
 
     @Override
@@ -77,7 +86,12 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
 
     @Override
     public State observed(State state, Occasion occasion) {
-        return isNeeded(occasion) ? state : initial();
+        if (!isNeeded(occasion)) {
+            return initial();
+        }
+        return state.begins().filter(occasion::hasReached).isPresent()
+                ? new State(state.ended(), state.countdown(), state.begins(), state.nextLook(), Optional.of(RESTORING))
+                : state;
     }
 
     private boolean isNeeded(Occasion occasion) {
@@ -92,23 +106,53 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         });
     }
 
-    private State look(State before, Occasion occasion) throws IOException {
+    private State look(State before, Occasion occasion) {
+        Instant began = parts.clock().instant();
+        Recovering rule = new Recovering(
+                occasion.seen(), LastSigns.NONE, before.ended(), occasion.agreement(), parts.wallClock());
+        // A short obstacle, such as an instance that boots, does not begin the countdown again.
+        Optional<Countdown> countdown =
+                before.countdown().filter(it -> began.isBefore(it.end().plus(UNTIL_ANNOUNCED_AGAIN)));
+        Problem obstacle;
         try (RestoreAccess access = restores.get()) {
-            Recovering rule = gather(before.ended(), occasion, access.ports());
+            rule = gather(rule, occasion, access.ports());
             Optional<Problem> objection = rule.objection();
             if (objection.isPresent()) {
-                return new State(
-                        rule.ended(), Optional.empty(), after(BETWEEN_LOOKS), objection.map(RecoveryJob::waits));
+                return waiting(rule, Optional.empty(), BETWEEN_LOOKS, objection.get());
             }
-            return attempt(rule, before.due().orElseGet(this::countdown), access);
+            return attempt(
+                    rule,
+                    countdown,
+                    new AutomaticRestore(
+                            access, rule, parts.settings().reconcile().timeout(), audit));
         } catch (CommandFailed e) {
-            return new State(before.ended(), before.due(), after(BETWEEN_LOOKS), Optional.of(waits(e.problem())));
+            obstacle = e.problem();
+        } catch (IOException e) {
+            obstacle = FileErrors.problem(e);
+        }
+        return waiting(
+                rule,
+                countdown,
+                pauseAfter(Duration.between(began, parts.clock().instant())),
+                obstacle);
+    }
+
+    /** An interrupted restore has its data, and can finish while the store fails. */
+    private Recovering gather(Recovering known, Occasion occasion, RestorePorts ports)
+            throws CommandFailed, IOException {
+        try {
+            return withEvidence(known, occasion, ports);
+        } catch (IOException e) {
+            if (Recovering.isInterruptedHere(known.seen())) {
+                return known;
+            }
+            throw e;
         }
     }
 
-    private Recovering gather(Terminations known, Occasion occasion, RestorePorts ports)
+    private Recovering withEvidence(Recovering known, Occasion occasion, RestorePorts ports)
             throws CommandFailed, IOException {
-        Observation seen = occasion.seen();
+        Observation seen = known.seen();
         LastSigns life = occasion.stateOf(SignOfLifeJob.State.class)
                 .map(SignOfLifeJob.State::life)
                 .orElse(LastSigns.NONE);
@@ -119,41 +163,61 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         if (store.isPresent()) {
             life = life.and(new SignFiles(store.get().group()).read(then));
         }
-        Set<InstanceId> ids = new Recovering(seen, life, known, occasion.agreement(), then).toLookUp();
+        Set<InstanceId> ids = new Recovering(seen, life, known.ended(), known.agreement(), then).toLookUp();
         Collection<Instance> answer =
                 ids.isEmpty() ? List.of() : ports.aws().lookUp(ids, seen).values();
         Instant now = then.plus(Duration.between(asked, parts.clock().instant()));
-        return new Recovering(seen, life, known.with(answer, now, store.isPresent()), occasion.agreement(), now);
+        return new Recovering(seen, life, known.ended().with(answer, now, store.isPresent()), known.agreement(), now);
     }
 
-    private Due countdown() {
-        Instant at = after(parts.settings().recoverAfter().orElseThrow());
-        return new Due(at, parts.clock().toWallClock(at));
-    }
-
-    /** Before its time, the attempt ends with the choice of the data. That shows early whether the restore would be refused. */
-    private State attempt(Recovering rule, Due due, RestoreAccess access) {
+    /** Until its time, an attempt ends with the choice of the data. The countdown begins when that first succeeds. */
+    private State attempt(Recovering rule, Optional<Countdown> running, AutomaticRestore restore)
+            throws CommandFailed, IOException {
         Instant began = parts.clock().instant();
-        Instant turn = due.at().plus(rule.turn());
-        boolean isTime = !began.isBefore(turn) || Recovering.isInterruptedHere(rule.seen());
-        AutomaticRestore restore =
-                new AutomaticRestore(access, rule, parts.settings().reconcile().timeout(), audit);
-        Problem news;
-        try {
-            if (isTime) {
-                restore.run();
-                return new State(Terminations.NONE, Optional.empty(), after(BETWEEN_LOOKS), Optional.empty());
-            }
-            news = begins(due.byWallClock().plus(rule.turn()), rule, restore.foresee());
-        } catch (CommandFailed e) {
-            news = waits(e.problem());
-        } catch (IOException e) {
-            news = waits(FileErrors.problem(e));
+        if (Recovering.isInterruptedHere(rule.seen())
+                || running.filter(it -> !began.isBefore(it.end().plus(rule.turn())))
+                        .isPresent()) {
+            return restore(rule, running, restore);
         }
+        Recovery planned = restore.foresee();
+        Countdown countdown = running.orElseGet(this::newCountdown);
+        Instant begins = countdown.end().plus(rule.turn());
         Duration effort = Duration.between(began, parts.clock().instant());
-        Instant next = after(restore.hasBegun() ? BETWEEN_LOOKS : pauseAfter(effort));
+        Instant next = after(pauseAfter(effort));
         return new State(
-                rule.ended(), Optional.of(due), !isTime && turn.isBefore(next) ? turn : next, Optional.of(news));
+                rule.ended(),
+                Optional.of(countdown),
+                Optional.of(begins),
+                // Another look must not delay the restore.
+                next.plus(effort.multipliedBy(2)).isBefore(begins) ? next : begins,
+                Optional.of(begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));
+    }
+
+    private State restore(Recovering rule, Optional<Countdown> countdown, AutomaticRestore restore)
+            throws CommandFailed, IOException {
+        try {
+            restore.run();
+        } catch (CommandFailed e) {
+            if (restore.hasBegun()) {
+                return waiting(rule, countdown, BETWEEN_LOOKS, e.problem());
+            }
+            throw e;
+        }
+        return new State(Terminations.NONE, Optional.empty(), Optional.empty(), after(BETWEEN_LOOKS), Optional.empty());
+    }
+
+    private State waiting(Recovering rule, Optional<Countdown> countdown, Duration pause, Problem why) {
+        return new State(
+                rule.ended(),
+                countdown,
+                Optional.empty(),
+                after(pause),
+                Optional.of(why.after("the automatic recovery waits, because ")));
+    }
+
+    private Countdown newCountdown() {
+        Instant end = after(parts.settings().recoverAfter().orElseThrow());
+        return new Countdown(end, parts.clock().toWallClock(end));
     }
 
     private static Duration pauseAfter(Duration effort) {
@@ -169,11 +233,9 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
                 "the automatic recovery begins on this node at " + at.truncatedTo(ChronoUnit.SECONDS)
                         + ", because the cluster is lost: " + rule.terminated() + ". It restores " + planned.data()
                         + ". " + planned.loss(),
-                Fix.of("nothing is needed. To prevent the recovery, pause the group", OwnCommand.PAUSE));
-    }
-
-    private static Problem waits(Problem why) {
-        return why.after("the automatic recovery waits, because ");
+                Fix.of(
+                        "nothing is needed. To prevent the recovery, pause the group before that time",
+                        OwnCommand.PAUSE));
     }
 
     @Override

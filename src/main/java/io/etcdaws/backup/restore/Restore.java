@@ -49,7 +49,7 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>choose the data, make a new data directory from it, and try that. This is the plan, see {@link RestorePlanner};
  *   <li>wait until the old cluster has had time to recover;
- *   <li>write the group's present tag again, which shows that this node may write it;
+ *   <li>if the cluster serves, write the group's present tag again, which shows that this node may write it;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
  *   <li>stop etcd here and set its data aside;
  *   <li>wait until no other node can start the old cluster any more, see {@link Fencing}. Cancel if one has newer data;

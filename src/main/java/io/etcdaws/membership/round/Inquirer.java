@@ -12,6 +12,7 @@ import io.etcdaws.model.Examination;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -29,6 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.event.Level;
 
 /**
  * Asks the {@link Observer} on behalf of a command that only needs to look. It takes no lock and decides nothing. No answer of AWS
@@ -37,8 +40,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class Inquirer {
     public sealed interface Command {}
 
-    /** Asks for a new observation. The next request may follow after the reply. A failure ends the actor. */
-    public record Look(ActorRef<Observation> replyTo) implements Command {}
+    /**
+     * Asks for a new observation. The next request may follow after the reply. A failure ends the actor.
+     *
+     * @param terminated instances whose members need no probe, because EC2 has reported them as terminated
+     */
+    public record Look(Set<InstanceId> terminated, ActorRef<Observation> replyTo) implements Command {}
 
     public record Stop() implements Command {}
 
@@ -96,7 +103,7 @@ public final class Inquirer {
         this.environment = environment;
         this.sources = sources;
         this.failure = failure;
-        this.narrator = new Narrator(environment.settings().mode());
+        this.narrator = new Narrator(environment.settings().mode(), Level.DEBUG);
         this.reporter = new RoundReporter(environment, narrator, conditions, RoundListener.NONE);
         this.pacing = new Pacing(environment.settings(), UnaryOperator.identity(), environment.now());
         this.metadata = context.spawn(sources.metadataReader(), "metadata-reader");
@@ -169,7 +176,14 @@ public final class Inquirer {
         Examination examination = files.dataDirectory().examination();
         var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
         observer.tell(new Observer.Observe(
-                self, Memory.blank(), examination, GroupScanner.Depth.FULL, Optional.empty(), Recheck.NONE, replyTo));
+                self,
+                Memory.blank(),
+                examination,
+                GroupScanner.Depth.FULL,
+                Optional.empty(),
+                Recheck.NONE,
+                inquiry.look().terminated(),
+                replyTo));
         return observing(inquiry, self, files);
     }
 

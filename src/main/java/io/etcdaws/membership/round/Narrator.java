@@ -35,6 +35,7 @@ final class Narrator {
     private static final Duration RARELY = Duration.ofMinutes(10);
 
     private final Duration reminder;
+    private final Level ofSights;
 
     private Set<String> seenBefore = Set.of();
 
@@ -42,22 +43,28 @@ final class Narrator {
     private final LastLogged obstacle = new LastLogged();
 
     Narrator(Mode mode) {
+        this(mode, Level.INFO);
+    }
+
+    /** What a round has seen, and what has hindered it, is logged at this level. */
+    Narrator(Mode mode, Level ofSights) {
+        this.ofSights = ofSights;
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
     }
 
     void logIdentity(Node self) {
-        log.info("this node is {} at {} in {}", self.id(), self.address(), self.zone());
+        log.atLevel(ofSights).log("this node is {} at {} in {}", self.id(), self.address(), self.zone());
     }
 
     void logObservation(Observation observation) {
-        if (!log.isInfoEnabled()) {
+        if (!log.isEnabledForLevel(ofSights)) {
             return;
         }
         List<String> seen = Describe.observation(withoutErrors(observation));
         List<String> lines = seenBefore.containsAll(seen) ? List.of() : Describe.observation(observation);
         for (int i = 0; i < lines.size(); i++) {
             if (!seenBefore.contains(seen.get(i))) {
-                log.info(lines.get(i));
+                log.atLevel(ofSights).log(lines.get(i));
             }
         }
         seenBefore = Set.copyOf(seen);
@@ -110,7 +117,7 @@ final class Narrator {
     /** Logs why a round did nothing, if that is new or was not logged for a while. */
     void logObstacle(String why, Instant now) {
         if (obstacle.isDue(why, now)) {
-            log.info("{}", why);
+            log.atLevel(ofSights).log("{}", why);
         }
     }
 

@@ -10,6 +10,7 @@ import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,6 +41,7 @@ final class Observer {
      *
      * @param examination what a closer look at this node's data has found before
      * @param lastGroup if it is present, AWS is not asked at all
+     * @param terminated their members are not probed, because such an address is silent until the timeout
      */
     record Observe(
             Node self,
@@ -47,6 +50,7 @@ final class Observer {
             Depth depth,
             Optional<Group> lastGroup,
             Recheck recheck,
+            Set<InstanceId> terminated,
             ActorRef<Reply> replyTo)
             implements Command {}
 
@@ -180,7 +184,14 @@ final class Observer {
 
     private Behavior<Command> onProbed(Task task, ObservationDraft draft, Probes probes, PeerProber.Result result) {
         return result.id() == task.id() && probes.awaits(result.peer())
-                ? probing(task, draft, probes.with(result.peer().address(), result.state(), sources.endpoints()))
+                ? probing(
+                        task,
+                        draft,
+                        probes.with(
+                                result.peer().address(),
+                                result.state(),
+                                task.request().terminated(),
+                                sources.endpoints()))
                 : Behaviors.same();
     }
 

@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -38,19 +40,25 @@ record Probes(Map<Address, Endpoint> asked, Map<Address, PeerState> states, List
     }
 
     /** Takes the state of a peer, and adds the members in its list. */
-    Probes with(Address peer, PeerState state, Function<Address, Endpoint> endpoints) {
+    Probes with(Address peer, PeerState state, Set<InstanceId> terminated, Function<Address, Endpoint> endpoints) {
+        Map<Address, PeerState> known = new HashMap<>();
+        states.forEach(known::put);
+        known.put(peer, state);
         List<Endpoint> listed = new ArrayList<>();
         for (Member member : state.reportedMembers()) {
+            boolean isTerminated = InstanceId.fromName(member.name())
+                    .filter(terminated::contains)
+                    .isPresent();
             for (PeerUrl url : member.peerUrls()) {
-                if (!asked.containsKey(url.host())) {
+                if (!asked.containsKey(url.host()) && isTerminated) {
+                    known.put(url.host(), new PeerState.Silent("its instance is terminated"));
+                } else if (!asked.containsKey(url.host())) {
                     Stream<String> usual = Stream.of(endpoints.apply(url.host()).clientUrl());
                     listed.add(ClientUrls.at(url, member, usual).findFirst().orElseThrow());
                 }
             }
         }
-        Map<Address, PeerState> known = new HashMap<>();
-        states.forEach(known::put);
-        known.put(peer, state);
+        listed.forEach(it -> known.remove(it.address())); // A later member may have the address of a terminated one.
         return asking(listed, asked, Collections.unmodifiableMap(known));
     }
 

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -282,7 +283,7 @@ public final class Reconciler {
         Examination examination = basis.files().dataDirectory().examination();
         var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
         observer.tell(new Observer.Observe(
-                basis.self(), known.memory(), examination, depth, lastGroup, basis.recheck(), replyTo));
+                basis.self(), known.memory(), examination, depth, lastGroup, basis.recheck(), Set.of(), replyTo));
         return observing(known, basis);
     }
 

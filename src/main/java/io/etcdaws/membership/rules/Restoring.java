@@ -360,9 +360,14 @@ public final class Restoring {
         return new Refuse(fix, Rule.RESTORE_SNAPSHOT.because(why));
     }
 
-    /** The tag that the group has or should have now. A node that cannot write it must not stop anything. */
+    /**
+     * The tag to write before a restore begins: a missing one, or that of a cluster that serves, to prove the permission. Without a cluster,
+     * another node may have just begun a restore, and its tag must not be overwritten with an older one.
+     */
     public static Optional<ClusterTag> presentTag(Observation observation) {
-        return observation.tag().or(() -> observation.identity().map(own -> ClusterTag.of(own.cluster())));
+        return observation.tag().isPresent()
+                ? observation.tag().filter(any -> observation.clusters().serves())
+                : observation.identity().map(own -> ClusterTag.of(own.cluster()));
     }
 
     /**

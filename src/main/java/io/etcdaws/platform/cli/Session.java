@@ -35,6 +35,7 @@ public final class Session implements AutoCloseable {
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable Settings settings;
     private @Nullable ActorSystem<?> system;
+    private boolean inPeriodicMode;
 
     Session(Invocation invocation, CommandTree commands, Map<String, String> environment, Terminal terminal) {
         this.invocation = invocation;
@@ -52,8 +53,14 @@ public final class Session implements AutoCloseable {
                 Map.of(),
                 new Terminal(InputStream.nullInputStream(), nowhere, nowhere, false));
         session.system = system;
+        session.inPeriodicMode = true;
         session.settings = settings.observing();
         return session;
+    }
+
+    /** Whether periodic mode runs this command, and logs the conditions itself. */
+    public boolean isInPeriodicMode() {
+        return inPeriodicMode;
     }
 
     public Invocation invocation() {

@@ -36,6 +36,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +80,15 @@ class FakePorts
 
     /** After this node has tagged the group, so many answers show a restore on the other node instead. */
     int overtakenAnswers;
+
+    /** Each tag that this node has written. */
+    final List<String> written = new ArrayList<>();
+
+    /** The tag that another node writes once, just after this node has begun its restore. */
+    Optional<String> overtakenBy = Optional.empty();
+
+    /** Happens while the restore waits for its lock. */
+    Runnable beforeLock = () -> {};
 
     boolean othersConfirm = true;
     boolean othersCancel;
@@ -158,16 +168,21 @@ class FakePorts
     }
 
     @Override
-    public void writeTag(ClusterTag written, Observation observation) throws CommandFailed {
+    public void writeTag(ClusterTag next, Observation observation) throws CommandFailed {
         count();
         if (!mayTag) {
             throw new CommandFailed(ExitCode.AWS, "cannot write the group's tag: not allowed");
         }
-        tag = written.toString();
-        if (losesAnswerOfTag && written.restore().isPresent()) {
+        tag = next.toString();
+        written.add(tag);
+        if (next.restore().isPresent()) {
+            tag = overtakenBy.orElse(tag);
+            overtakenBy = Optional.empty();
+        }
+        if (losesAnswerOfTag && next.restore().isPresent()) {
             throw new CommandFailed(ExitCode.AWS, "no answer");
         }
-        if (killedAfterTagging && written.restore().isPresent()) {
+        if (killedAfterTagging && next.restore().isPresent()) {
             throw new Killed();
         }
     }
@@ -214,6 +229,7 @@ class FakePorts
 
     @Override
     public boolean tryLock() {
+        beforeLock.run();
         return true;
     }
 

@@ -15,6 +15,7 @@ import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class InquirerTest extends ActorFixture {
             spawn(Inquirer.create(environment(Mode.PLAN), sources(), OpenConditions.unlogged(), result()));
 
     private void look() {
-        inquirer.tell(new Inquirer.Look(answers.ref()));
+        inquirer.tell(new Inquirer.Look(Set.of(), answers.ref()));
     }
 
     private void firstLook() {

@@ -63,7 +63,7 @@ class ObserverTest extends ActorFixture {
 
     private void request(Optional<Group> lastGroup) {
         observer.tell(new Observer.Observe(
-                SELF, Memory.blank(), Examination.NONE, Depth.FULL, lastGroup, Recheck.NONE, replies.ref()));
+                SELF, Memory.blank(), Examination.NONE, Depth.FULL, lastGroup, Recheck.NONE, Set.of(), replies.ref()));
     }
 
     private void observe(Group group) {

@@ -9,6 +9,7 @@ import static io.etcdaws.Samples.instance;
 import static io.etcdaws.Samples.member;
 import static io.etcdaws.Samples.serving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.Group;
@@ -20,6 +21,7 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +35,7 @@ class ProbesTest {
     /** The peers that are asked because this node, in a group of two, has this state. */
     private static List<Endpoint> addedBy(PeerState own) {
         return first(Role.MEMBER, group(instance(1), instance(2)))
-                .with(address(1), own, Samples::endpoint)
+                .with(address(1), own, Set.of(), Samples::endpoint)
                 .added();
     }
 
@@ -97,5 +99,26 @@ class ProbesTest {
         Member[] many = new Member[400];
         Arrays.setAll(many, i -> member(i + 10, "", "http://10.1." + i / 200 + "." + (i % 200 + 1) + ":2380"));
         assertEquals(248, addedBy(serving(1, many)).size());
+    }
+
+    @Test
+    void doesNotWaitForAMemberWhoseInstanceIsKnownToBeTerminated() {
+        Probes probes = first(Role.MEMBER, group(instance(1)))
+                .with(address(1), serving(1, A, C), Set.of(instance(3).id()), Samples::endpoint);
+
+        assertTrue(probes.areAnswered());
+        assertEquals(
+                new PeerState.Silent("its instance is terminated"),
+                probes.states().get(address(3)));
+    }
+
+    @Test
+    void stillAsksAnotherMemberAtTheAddressOfATerminatedOne() {
+        Member later = Samples.member(7, "i-00000077", "http://10.0.0.3:2380");
+
+        Probes probes = first(Role.MEMBER, group(instance(1)))
+                .with(address(1), serving(1, A, later, C), Set.of(instance(3).id()), Samples::endpoint);
+
+        assertTrue(probes.awaits(Samples.endpoint(address(3))));
     }
 }

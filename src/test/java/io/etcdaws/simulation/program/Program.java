@@ -181,7 +181,7 @@ public final class Program {
         Environment environment = environment(new DiskPort(world, this));
         return Behaviors.setup(context -> {
             context.spawnAnonymous(Inquirer.create(environment, sources, jobPorts.conditions, failure))
-                    .tell(new Inquirer.Look(context.getSelf()));
+                    .tell(new Inquirer.Look(Set.of(), context.getSelf()));
             return Behaviors.receiveMessage(seen -> {
                 if (alive) {
                     die();

@@ -74,7 +74,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         return Stream.concat(
                         memberLists().flatMap(List::stream).flatMap(it -> it.instance().stream()),
                         restoringOn().stream())
-                .filter(id -> !seen.isSelf(id) && !ended.complete().contains(id))
+                .filter(id -> !seen.isSelf(id))
                 .collect(Collectors.toSet());
     }
 

@@ -7,6 +7,9 @@ import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdClient.Lock;
+import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
+import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.EtcdSettings;
@@ -61,6 +64,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
             connections = new Connections(before.system(), credentials);
             before.close();
         }
+    }
+
+    /** Closes the idle connections, and each other one when its call has ended. */
+    public void closeConnections() {
+        connections.close();
     }
 
     @Override

@@ -112,7 +112,6 @@ class RecoveringTest {
                 true);
 
         assertEquals(100, recovery().revision());
-        assertEquals(Set.of(), rule().toLookUp());
     }
 
     @Test
@@ -182,7 +181,7 @@ class RecoveringTest {
         terminate(-500, 2);
         terminate(600, 3);
 
-        assertEquals(Duration.ofSeconds(600), recovery().unproven());
+        assertEquals(Duration.ofMinutes(10), recovery().unproven());
     }
 
     @Test

@@ -1,0 +1,55 @@
+package io.etcdaws.backup.restore;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Recovery;
+import io.etcdaws.platform.CommandFailed;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** An operator's restore meets another restore, such as an automatic one. */
+class ConcurrentRestoresTest extends RestoreFixture {
+    @Test
+    void goesFirstIfAnAutomaticRestoreTagsTheGroupAtTheSameMoment() throws Exception {
+        Recovery automatic = new Recovery(Samples.T0, Recovery.Source.BACKUP, 5, Samples.T0, Samples.T0);
+        fake.overtakenBy = Optional.of(ClusterTag.parse("restoring c3 on i-0000000b replaces c1")
+                .withRecovery(Optional.of(automatic))
+                .toString());
+
+        restore("latest", false);
+
+        assertEquals("restored", inPlace());
+        assertTrue(fake.said.contains("the automatic recovery on i-0000000b to give way"), fake.said);
+        assertFalse(fake.tag.contains("auto"), fake.tag);
+    }
+
+    @Test
+    void doesNotWriteTheTagOfALostClusterBackOverThatOfAnotherRestore() throws Exception {
+        restore("latest", false);
+
+        assertTrue(fake.written.get(0).startsWith("restoring "), fake.written.toString());
+    }
+
+    @Test
+    void leavesTheRestoredDataInPlaceIfAnotherRunFinishesWhileThisOneWaitsForTheLock() throws Exception {
+        fake.killedAfterSettingAside = true;
+        assertThrows(FakePorts.Killed.class, () -> restore("latest", false));
+        fake.killedAfterSettingAside = false;
+        fake.beforeLock = () -> {
+            fake.beforeLock = () -> {};
+            assertDoesNotThrow(() -> restore("latest", false));
+        };
+
+        CommandFailed refusal = assertThrows(CommandFailed.class, () -> restore("latest", false));
+
+        assertTrue(
+                refusal.getMessage().contains("another run on this node has ended that restore"), refusal.getMessage());
+        assertEquals("restored", inPlace());
+    }
+}
