@@ -4,14 +4,13 @@ import io.etcdaws.backup.jobs.BackupParts;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Recovering;
+import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.backup.rules.recovery.Terminations;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Recovery;
-import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -22,7 +21,6 @@ import io.etcdaws.platform.jobs.Occasion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -39,8 +37,6 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
 
     /** A refused restore may have read much of the backup. So it may take only a small part of the time. */
     private static final int PAUSE_PER_EFFORT = 5;
-
-    private static final Problem RESTORING = Problem.of("the automatic recovery is restoring the cluster on this node");
 
     /**
      * The times are on the monotonic clock.
@@ -90,7 +86,12 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
             return initial();
         }
         return state.begins().filter(occasion::hasReached).isPresent()
-                ? new State(state.ended(), state.countdown(), state.begins(), state.nextLook(), Optional.of(RESTORING))
+                ? new State(
+                        state.ended(),
+                        state.countdown(),
+                        state.begins(),
+                        state.nextLook(),
+                        Optional.of(RecoveryNews.RESTORING))
                 : state;
     }
 
@@ -190,7 +191,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
                 Optional.of(begins),
                 // Another look must not delay the restore.
                 next.plus(effort.multipliedBy(2)).isBefore(begins) ? next : begins,
-                Optional.of(begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));
+                Optional.of(RecoveryNews.begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));
     }
 
     private State restore(Recovering rule, Optional<Countdown> countdown, AutomaticRestore restore)
@@ -207,12 +208,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     }
 
     private State waiting(Recovering rule, Optional<Countdown> countdown, Duration pause, Problem why) {
-        return new State(
-                rule.ended(),
-                countdown,
-                Optional.empty(),
-                after(pause),
-                Optional.of(why.after("the automatic recovery waits, because ")));
+        return new State(rule.ended(), countdown, Optional.empty(), after(pause), Optional.of(RecoveryNews.waits(why)));
     }
 
     private Countdown newCountdown() {
@@ -226,16 +222,6 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
 
     private Instant after(Duration time) {
         return parts.clock().instant().plus(time);
-    }
-
-    private static Problem begins(Instant at, Recovering rule, Recovery planned) {
-        return new Problem(
-                "the automatic recovery begins on this node at " + at.truncatedTo(ChronoUnit.SECONDS)
-                        + ", because the cluster is lost: " + rule.terminated() + ". It restores " + planned.data()
-                        + ". " + planned.loss(),
-                Fix.of(
-                        "nothing is needed. To prevent the recovery, pause the group before that time",
-                        OwnCommand.PAUSE));
     }
 
     @Override

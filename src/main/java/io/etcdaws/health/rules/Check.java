@@ -35,10 +35,11 @@ public sealed interface Check {
         return new Found(name, new Problem(finding, fix), true);
     }
 
-    /** Of the checks that fail or warn, each once. Those about the cluster come first. */
+    /** Of the checks that fail or warn, each once. The automatic recovery comes first, and then the cluster. */
     static List<Problem> problemsIn(List<Check> checks) {
         return checks.stream()
-                .sorted(Comparator.comparing(check -> check.name() != CheckName.CLUSTER))
+                .sorted(Comparator.comparing((Check check) -> check.name() != CheckName.RECOVERY)
+                        .thenComparing(check -> check.name() != CheckName.CLUSTER))
                 .flatMap(check -> check.problem().stream())
                 .distinct()
                 .toList();

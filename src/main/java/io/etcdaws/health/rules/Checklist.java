@@ -1,6 +1,7 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
@@ -13,6 +14,7 @@ import java.util.Set;
 /** Collects the results of a {@link Checkup}, and puts each condition under its check. */
 final class Checklist {
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
+    private static final Fix AWAIT_RECOVERY = Fix.of("wait for the automatic recovery");
 
     private final Facts facts;
     private final List<Condition> conditions;
@@ -55,7 +57,12 @@ final class Checklist {
         String first = mayFollow
                 ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
                 : "";
-        checks.add(Check.failed(name, finding, fix.after(first)));
+        checks.add(Check.failed(name, finding, isMendedByRecovery(name) ? AWAIT_RECOVERY : fix.after(first)));
+    }
+
+    private boolean isMendedByRecovery(CheckName name) {
+        return Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)
+                && conditions.stream().map(Condition::problem).anyMatch(RecoveryNews::needsNoOperator);
     }
 
     void reportConditions(CheckName name) {

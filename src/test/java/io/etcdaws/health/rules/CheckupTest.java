@@ -10,6 +10,7 @@ import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.backup.rules.restore.RestoreCall;
@@ -18,6 +19,7 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -127,6 +129,23 @@ class CheckupTest {
                 new Condition(Condition.Kind.JOB_STALLED, "it hangs", "restart it"),
                 new Condition(Condition.Kind.DRILL_FAILED, "it has been fixed since", "verify")));
         assertFails(scene(), "jobs: restart it");
+    }
+
+    @Test
+    void anAnnouncedRecoveryComesFirstAndReplacesTheAdviceToRestore() {
+        Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
+        Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
+        open = Optional.of(List.of(new Condition(Condition.Kind.AUTOMATIC_RECOVERY, begins)));
+        assertEquals(begins, Check.problemsIn(checks(lost)).get(0));
+        assertEquals(
+                Set.of("nodes: wait for the automatic", "cluster: wait for the automatic"),
+                failing(lost).stream()
+                        .filter(it -> it.matches("(nodes|cluster):.*"))
+                        .collect(Collectors.toSet()));
+
+        open = Optional.of(List.of(
+                new Condition(Condition.Kind.AUTOMATIC_RECOVERY, RecoveryNews.waits(Problem.of("of a pause")))));
+        assertTrue(fixes(lost).toString().contains("snapshot restore latest"));
     }
 
     @Test

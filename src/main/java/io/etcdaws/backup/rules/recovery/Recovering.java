@@ -22,6 +22,7 @@ import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -92,19 +93,25 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
                 .or(() -> ofAge(choice, data));
     }
 
-    /** How much later than the first node this node begins. Nodes with data come first, because they need no backup. */
+    /** How much later than the first node this node begins. */
     public Duration turn() {
-        long before = seen.group().expected().stream()
-                .filter(it -> it.state() == InstanceState.RUNNING && !seen.isSelf(it.id()))
-                .filter(it -> {
-                    boolean hasData =
-                            seen.etcdOn(it).flatMap(PeerState::reportedCluster).isPresent();
-                    return hasData == seen.dataDirectory().holdsData()
-                            ? it.id().compareTo(seen.self().id()) < 0
-                            : hasData;
-                })
-                .count();
-        return BETWEEN_TURNS.multipliedBy(before);
+        return BETWEEN_TURNS.multipliedBy(earlierTurns().size());
+    }
+
+    /** The nodes that begin before this one, in their order. Nodes with data come first, because they need no backup. */
+    List<InstanceId> earlierTurns() {
+        return seen.group().expected().stream()
+                .filter(it -> it.state() == InstanceState.RUNNING || seen.isSelf(it.id()))
+                .sorted(Comparator.comparing((Instance it) -> !hasData(it)).thenComparing(Instance::id))
+                .map(Instance::id)
+                .takeWhile(id -> !seen.isSelf(id))
+                .toList();
+    }
+
+    private boolean hasData(Instance instance) {
+        return seen.isSelf(instance.id())
+                ? seen.dataDirectory().holdsData()
+                : seen.etcdOn(instance).flatMap(PeerState::reportedCluster).isPresent();
     }
 
     /** The record of a restore that has no {@link #objection(Choice, Candidate) objection}. */
@@ -141,7 +148,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         Optional<InstanceId> other =
                 restoringOn().filter(on -> !seen.isSelf(on) && !ended.complete().contains(on));
         if (other.isPresent()) {
-            return Optional.of(Problem.of(other.get() + " has begun it, and is not terminated"));
+            return Optional.of(Problem.of("it is under way on " + other.get()));
         }
         Optional<ClusterId> lost = life.latest().map(SignOfLife::cluster).filter(this::isLastCluster);
         if (lost.isEmpty()) {
@@ -205,7 +212,11 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         }
         if (data.kind() != Candidate.Kind.DATABASE
                 && !data.name().equals(seen.self().id().value())) {
-            return Optional.of(Problem.of("it is left to " + data.name() + ", which has the newest data"));
+            return Optional.of(
+                    new Problem(
+                            "it is left to " + data.name() + ", which has the newest data",
+                            BY_HAND.after(
+                                    "see its status. It never begins if it runs etcd-aws 0.3.0, or has the recovery off. Then, ")));
         }
         boolean differs = seen.identity().filter(agreement::differs).isPresent()
                 || seen.peers(PeerState.Serving.class)

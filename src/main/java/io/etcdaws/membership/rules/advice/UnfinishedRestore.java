@@ -57,7 +57,15 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
         return isSwitchedOff()
                 ? Fix.of("start the instance", ToolCommand.startInstances(List.of(on)))
                         .then(toRepeat("then "))
-                : toRepeat("let the restore finish. If it was interrupted, ");
+                : toRepeat(
+                        isAutomatic()
+                                ? "wait for the automatic recovery, which also goes on after an interruption. Only if status on "
+                                        + on + " says that it waits, "
+                                : "let the restore finish. If it was interrupted, ");
+    }
+
+    private boolean isAutomatic() {
+        return seen.tag().flatMap(ClusterTag::recovery).isPresent();
     }
 
     private Fix toRepeat(String when) {
@@ -67,6 +75,11 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
     }
 
     private Fix toBeginElsewhere() {
+        if (isAutomatic()) {
+            return Fix.of(
+                    "the automatic recovery begins again. Only if status says that it waits, run on one node",
+                    OwnCommand.RESTORE_LATEST);
+        }
         return command()
                 .map(it -> Fix.of("begin the restore again, on one node only", it))
                 .orElseGet(() -> Fix.of("run the command of that restore again, on one node only. The tag does not name"

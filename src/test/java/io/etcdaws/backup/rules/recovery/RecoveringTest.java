@@ -16,6 +16,7 @@ import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.rules.restore.Inventory;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -24,6 +25,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Recovery;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
@@ -46,6 +49,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** This node is instance 1. The cluster gave its last sign of life at T0, with revision 100. Times are in seconds after T0. */
 class RecoveringTest {
@@ -230,6 +234,44 @@ class RecoveringTest {
 
         assertWaits("it is left to i-0000000d");
         assertEquals(Duration.ofSeconds(15), rule().turn());
+        assertEquals(
+                List.of(OwnCommand.RESTORE_LATEST),
+                objection().orElseThrow().fix().commands());
+    }
+
+    @Test
+    void anAnnouncementNamesTheNodeThatMayBeginEarlier() {
+        loseAll(8);
+        backup(100);
+        Recovery planned = recovery();
+        String at = "the automatic recovery begins on this node at " + NOW;
+        assertTrue(RecoveryNews.begins(NOW, rule(), planned).text().startsWith(at + ". "));
+
+        survives(4, 100);
+        assertTrue(RecoveryNews.begins(NOW, rule(), planned)
+                .text()
+                .startsWith(at + ", unless i-0000000d begins it earlier. "));
+    }
+
+    @Test
+    void aFailedRestoreDoesNotAskForACommandThatNobodyHasTyped() {
+        Problem failure = new Problem(
+                "it is late. Run this command again", Fix.of("restart etcd").then("then run this command again"));
+
+        assertEquals(
+                "the automatic recovery waits, because it is late. The recovery tries again. To fix: restart etcd. Then let the recovery try again",
+                RecoveryNews.waits(failure).toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"i-0000000a", "i-0000000f"})
+    void anUnfinishedRecoveryNeedsAnOperatorOnlyIfItWaits(String on) {
+        tag = ClusterTag.parse("restoring c2 on " + on + " replaces c1 data:latest")
+                .withRecovery(recoveredBefore(30));
+
+        String fix = UnfinishedRestore.in(seen()).orElseThrow().fix().toString();
+        assertTrue(
+                fix.matches("(?s).*the automatic recovery.*Only if status.* says that it waits.*restore latest"), fix);
     }
 
     @Test
@@ -271,7 +313,7 @@ class RecoveringTest {
         loseAll(8);
         backup(100);
         tag = ClusterTag.parse("restoring c2 on i-0000000f replaces c1").withRecovery(recoveredBefore(30));
-        assertWaits("i-0000000f has begun it, and is not terminated");
+        assertWaits("it is under way on i-0000000f");
 
         terminate(880, 6);
         assertEquals(100, recovery().revision());

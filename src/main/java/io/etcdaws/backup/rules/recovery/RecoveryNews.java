@@ -1,0 +1,49 @@
+package io.etcdaws.backup.rules.recovery;
+
+import io.etcdaws.model.Recovery;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/** Tells an operator when the automatic recovery begins, or why it waits. */
+public final class RecoveryNews {
+    public static final Problem RESTORING = Problem.of("the automatic recovery is restoring the cluster on this node");
+
+    private static final String BEGINS = "the automatic recovery begins on this node at ";
+
+    private RecoveryNews() {}
+
+    /** Each node has its own countdown, so only the node with the first turn knows how long an operator can pause the group. */
+    public static Problem begins(Instant at, Recovering rule, Recovery planned) {
+        String unless = rule.earlierTurns().stream()
+                .findFirst()
+                .map(first -> ", unless " + first + " begins it earlier")
+                .orElse("");
+        return new Problem(
+                BEGINS + at.truncatedTo(ChronoUnit.SECONDS) + unless + ". The cluster is lost: " + rule.terminated()
+                        + ". The recovery restores " + planned.data() + ". " + planned.loss(),
+                Fix.of(
+                        "nothing is needed. To prevent the recovery, or to restore by hand, pause the group before it begins",
+                        OwnCommand.PAUSE));
+    }
+
+    /** Whether this news says that the cluster comes back without an operator. */
+    public static boolean needsNoOperator(Problem news) {
+        return news.text().startsWith(BEGINS) || news.text().equals(RESTORING.text());
+    }
+
+    /** A restore words its failures for an operator who has typed it. The recovery repeats it by itself. */
+    public static Problem waits(Problem why) {
+        Fix fix = new Fix(why.fix().steps().stream()
+                .map(step -> new Fix.Step(unattended(step.text()), step.command(), step.on()))
+                .toList());
+        return new Problem("the automatic recovery waits, because " + unattended(why.text()), fix);
+    }
+
+    private static String unattended(String text) {
+        return text.replace("run this command again", "let the recovery try again")
+                .replace("Run this command again", "The recovery tries again");
+    }
+}
