@@ -1287,6 +1287,5 @@ Outputs:
     Description: The endpoint of the load balancer. It does not change when members are replaced.
     Value: !Sub
       - '${Scheme}://${Name}:2379'
-      - Scheme: !If [HasTls, https, http]
-        Name: !If [HasDnsName, !Ref DnsName, !GetAtt NetworkLoadBalancer.DNSName]
+      - { Scheme: !If [HasTls, https, http], Name: !If [HasDnsName, !Ref DnsName, !GetAtt NetworkLoadBalancer.DNSName] }
     Export: { Name: !Sub '${AWS::StackName}-Endpoint' }

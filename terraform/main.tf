@@ -17,10 +17,10 @@ variable "name" {
 
 locals {
   # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, and descriptions, which variables.tf has.
-  for_people = "/(?m)^ {0,12}#.*\\n|^Metadata:\\n(?: .*\\n)+|^    Description: .*\\n(?:      .*\\n)*/"
-  # It also indents the first three levels by one space instead of two.
-  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?/"
-  template    = replace(replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, ""), local.indentation, "$1$2$3")
+  for_people = "/(?m)^ {0,12}#.*\\n|^Metadata:\\n(?: .*\\n)+|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
+  # It also indents the first four levels by one space instead of two.
+  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?/"
+  template    = replace(replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, ""), local.indentation, "$1$2$3$4")
 
   parameters = {
     ClusterSize              = var.ClusterSize

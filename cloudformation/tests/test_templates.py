@@ -519,11 +519,15 @@ class TemplatesTest(unittest.TestCase):
         (pattern,) = re.findall(r"for_people = (.*)", (ROOT / "terraform/main.tf").read_text())
         sent = re.sub(json.loads(pattern).strip("/"), "", (TEMPLATES / "etcd-peers.yaml").read_text())
         (pattern,) = re.findall(r"indentation = (.*)", (ROOT / "terraform/main.tf").read_text())
-        sent = re.sub(json.loads(pattern).strip("/"), r"\1\2\3", sent)
+        sent = re.sub(json.loads(pattern).strip("/"), r"\1\2\3\4", sent)
         expected = load("etcd-peers")
         del expected["Metadata"]
         for each in (*expected["Parameters"].values(), *expected["Outputs"].values()):
             del each["Description"]
+            each.pop("ConstraintDescription", None)
+        for rule in expected["Rules"].values():
+            for each in rule["Assertions"]:
+                del each["AssertDescription"]
         self.assertEqual(expected, yaml.load(sent, Loader))
         self.assertLess(len(sent), 51_200 - 5_000)
 
