@@ -725,10 +725,10 @@ Resources:
             Status: Enabled
             NoncurrentVersionExpiration: { NoncurrentDays: !Ref SnapshotVersionDays }
             ExpiredObjectDeleteMarker: true
-      # Pruning reaches the copy as delete markers.
+      # Pruning reaches the copy as delete markers. Fn::Select makes the bucket wait for CopyTargetPolicy.
       ReplicationConfiguration: !If
         - HasCopy
-        - Role: !GetAtt CopyRole.Arn
+        - Role: !Select [0, [!GetAtt CopyRole.Arn, !Ref CopyTargetPolicy]]
           Rules:
             - Id: copy
               Status: Enabled
@@ -762,10 +762,12 @@ Resources:
             NotAction: [s3:Get*, s3:List*, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload]
             Resource: [!GetAtt SnapshotBucket.Arn, !Sub '${SnapshotBucket.Arn}/*']
             Condition: { ArnEquals: { 'aws:PrincipalArn': !GetAtt NodeRole.Arn } }
-  # S3 copies new files with this role, and a batch job copies those that exist already.
+  # S3 copies new files with this role, and a batch job copies those that exist already. S3 never repeats a copy that
+  # was denied, so the role needs all permissions before the replication begins. CopyPolicy names the bucket, and so is
+  # changed after it. That is why the role and CopyPolicy also exist without a copy.
   CopyRole:
     Type: AWS::IAM::Role
-    Condition: HasCopy
+    Condition: HasSnapshots
     Properties:
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
@@ -776,7 +778,7 @@ Resources:
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   CopyPolicy:
     Type: AWS::IAM::RolePolicy
-    Condition: HasCopy
+    Condition: HasSnapshots
     Properties:
       RoleName: !Ref CopyRole
       PolicyName: copy
@@ -789,10 +791,20 @@ Resources:
           - Effect: Allow
             Action: [s3:GetObjectVersionForReplication, s3:GetObjectVersionAcl, s3:GetObjectVersionTagging, s3:InitiateReplication]
             Resource: !Sub '${SnapshotBucket.Arn}/*'
+  CopyTargetPolicy:
+    Type: AWS::IAM::RolePolicy
+    Condition: HasCopy
+    Properties:
+      RoleName: !Ref CopyRole
+      # Another bucket gets a new policy, and the old policy stays until the update ends.
+      PolicyName: !Sub 'to-${CopyBucket}'
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
           - Effect: Allow
             Action: [s3:ReplicateObject, s3:ReplicateDelete, s3:ReplicateTags]
             Resource: !Sub 'arn:${AWS::Partition}:s3:::${CopyBucket}/*'
-          - !If [HasSnapshotKey, { Effect: Allow, Action: kms:Decrypt, Resource: !Ref SnapshotKmsKey }, !Ref 'AWS::NoValue']
+          - !If [HasSnapshotKey, { Effect: Allow, Action: [kms:Decrypt, kms:GenerateDataKey], Resource: !Ref SnapshotKmsKey }, !Ref 'AWS::NoValue']
           - !If [HasCopyKey, { Effect: Allow, Action: [kms:Encrypt, kms:GenerateDataKey], Resource: !Ref CopyKmsKey }, !Ref 'AWS::NoValue']
 
   # --- Machines
@@ -951,8 +963,7 @@ Resources:
     DependsOn: [InstallPolicy, AuditPolicy, AuditStream, KeptStream, PeersToPeers, PeersFromPeers, ClientsToEtcd, EtcdFromClients]
     Metadata:
       AlsoDependsOn: # Terminating nodes need these. DependsOn cannot name a resource with a condition.
-        - !If [HasSnapshots, [!Ref SnapshotPolicy, !Ref BucketPolicy], '']
-        - !If [HasCopy, !Ref CopyPolicy, '']
+        - !If [HasSnapshots, [!Ref SnapshotPolicy, !Ref BucketPolicy, !Ref CopyPolicy], '']
         - !If [HasRestore, !Ref RestorePolicy, '']
         - !If [HasAlarms, !Ref MetricsPolicy, '']
         - !If [HasSessionManager, !Ref SessionManagerPolicy, '']

@@ -95,7 +95,16 @@ class CopyTest(unittest.TestCase):
     source = members(CopyBucket="copy", SnapshotKmsKey=KEY, CopyKmsKey=COPY_KEY)
     copy = render("backup-copy", SourceAccount=FIRST_ACCOUNT, WithKmsKey="yes")
     (rule,) = properties(source, "SnapshotBucket")["ReplicationConfiguration"]["Rules"]
-    role = properties(source, "CopyPolicy")["PolicyDocument"]["Statement"]
+    role = properties(source, "CopyPolicy")["PolicyDocument"]["Statement"] + properties(source, "CopyTargetPolicy")["PolicyDocument"]["Statement"]
+
+    def test_onARunningStackTheRoleHasAllPermissionsBeforeTheReplicationBegins(self) -> None:
+        first = Graph(self.source.template).needs(self.source)["SnapshotBucket"]
+        for before in (members(), members(CopyBucket="other")):
+            policies = {name: each for name, each in self.source.of_type("AWS::IAM::RolePolicy").items() if each["RoleName"] == "<CopyRole>"}
+            changed = {name for name, each in policies.items() if each != before.of_type("AWS::IAM::RolePolicy").get(name)}
+            self.assertTrue(changed)
+            self.assertEqual(set(), changed - first)
+        self.assertNotEqual(*(properties(stack, "CopyTargetPolicy")["PolicyName"] for stack in (before, self.source)))
 
     def test_itReplacesNoNodeAndGivesNodesNoPermission(self) -> None:
         before = members(SnapshotKmsKey=KEY)
@@ -121,7 +130,7 @@ class CopyTest(unittest.TestCase):
     def test_encryptedFilesAreCopiedOrTheParametersAreRefused(self) -> None:
         self.assertEqual({"SseKmsEncryptedObjects": {"Status": "Enabled"}}, self.rule["SourceSelectionCriteria"])
         self.assertEqual({"ReplicaKmsKeyID": COPY_KEY}, self.rule["Destination"]["EncryptionConfiguration"])
-        self.assertEqual({"kms:Decrypt"}, actions(self.role, KEY))
+        self.assertEqual({"kms:Decrypt", "kms:GenerateDataKey"}, actions(self.role, KEY))
         self.assertEqual([], self.source.refusals() + members(CopyBucket="copy").refusals())
         self.assertIn("requires CopyKmsKey", members(CopyBucket="copy", SnapshotKmsKey=KEY).refusals()[0])
         self.assertIn("requires Snapshots=yes", members(CopyBucket="copy", Snapshots="no").refusals()[0])

@@ -31,6 +31,12 @@ class CopyCommandsTest(OperatorTest):
         self.assertRegex(run(SCRIPTS / "destroy", "etcd-copy", text="etcd-copy\n", **self.environment), f"this stays.*\n  - the bucket {bucket}")
         self.assertIn(bucket, self.buckets())
 
+    def test_aStackOfAReleaseIsToldToGetTheRoleFirst(self) -> None:
+        self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"CopyBucket": ""}
+        self.assertIn("update once without CopyBucket", self.deploy_stack("etcd-peers", CopyBucket="copy"))
+        self.aws.stack("etcd").parameters = {"CopyBucket": "", "Settings": ""}
+        self.assertNotIn("update once", self.deploy_stack("etcd-peers", CopyBucket="copy"))
+
     def test_theJobForTheExistingFilesIsAValidRequest(self) -> None:
         jobs = []
 

@@ -95,6 +95,10 @@ apply_stack() {
     fi
     if [[ $type == UPDATE && -n $(value CopyBucket) ]] && differs CopyBucket; then
         echo 'S3 will copy only new files. For the others, see "Copy the existing files" in docs/backup-copy.md'
+        # Settings came with the same template as the role that is always there.
+        if [[ -z ${existing[Settings]+set}${existing[CopyBucket]:-} ]]; then
+            echo "warning: this stack has no role for the copy yet, so files may fail to be copied during the update. To avoid that, update once without CopyBucket"
+        fi
     fi
     confirm || fail 1 "nothing was changed. The change set $change_set still exists"
     # Before the creation, so that an interrupted command leaves no stack without it. It does not prevent a rollback.
