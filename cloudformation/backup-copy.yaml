@@ -11,12 +11,13 @@ Metadata:
       - Label: { default: Copy }
         Parameters: [VersionDays, WithKmsKey]
       - Label: { default: Alarm }
-        Parameters: [AlarmTopicArn, OnlyAlarmFor]
+        Parameters: [AlarmEmail, AlarmTopicArn, OnlyAlarmFor]
     ParameterLabels:
       SourceBucket: { default: Bucket of the cluster }
       SourceAccount: { default: Account of the cluster }
       VersionDays: { default: Days to keep old versions }
       WithKmsKey: { default: Create a KMS key }
+      AlarmEmail: { default: E-mail address for the alarm }
       AlarmTopicArn: { default: SNS topic for the alarm }
       OnlyAlarmFor: { default: Copy in another account }
 
@@ -42,6 +43,12 @@ Parameters:
     Default: 'no'
     AllowedValues: ['no', 'yes']
     Description: Whether to create a KMS key for the copy. A cluster with SnapshotKmsKey requires one.
+  AlarmEmail:
+    Type: String
+    Default: ''
+    AllowedPattern: '([^@\s,]+@[^@\s,]+)?'
+    Description: An e-mail address that the alarm notifies. It gets nothing until you confirm the first message from AWS.
+    ConstraintDescription: must be one e-mail address, or empty.
   AlarmTopicArn:
     Type: String
     Default: ''
@@ -61,6 +68,7 @@ Conditions:
   HasBucket: !Equals [!Ref OnlyAlarmFor, '']
   HasKey: !And [!Condition HasBucket, !Equals [!Ref WithKmsKey, 'yes']]
   IsSourceAccount: !Or [!Equals [!Ref SourceAccount, ''], !Equals [!Ref SourceAccount, !Ref 'AWS::AccountId']]
+  HasAlarmEmail: !And [!Condition IsSourceAccount, !Not [!Equals [!Ref AlarmEmail, '']]]
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopicArn, '']]
 
 Resources:
@@ -138,6 +146,15 @@ Resources:
             Action: [kms:Encrypt, kms:GenerateDataKey, kms:Decrypt]
             Resource: '*'
       Tags: [{ Key: 'etcd-aws:copy-of', Value: !Ref SourceBucket }]
+  EmailTopic: # CloudWatch cannot publish to a topic that the default key of SNS encrypts
+    Type: AWS::SNS::Topic
+    Condition: HasAlarmEmail
+    Properties:
+      Tags: [{ Key: 'etcd-aws:copy-of', Value: !Ref SourceBucket }]
+  EmailSubscription:
+    Type: AWS::SNS::Subscription
+    Condition: HasAlarmEmail
+    Properties: { TopicArn: !Ref EmailTopic, Protocol: email, Endpoint: !Ref AlarmEmail }
   CopyLagAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: IsSourceAccount
@@ -157,8 +174,8 @@ Resources:
       Threshold: 900
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: breaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:copy-of', Value: !Ref SourceBucket }]
 
 Outputs:

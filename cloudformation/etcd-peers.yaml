@@ -25,7 +25,7 @@ Metadata:
       - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
       - Label: { default: Alarms }
-        Parameters: [Alarms, AlarmTopicArn]
+        Parameters: [Alarms, AlarmEmail, AlarmTopicArn]
       - Label: { default: Only for stacks from the templates of commit eee2aa00 }
         Parameters: [StackFormat, OperatingSystem, TlsAuthoritySource, TlsAuthority]
 
@@ -238,7 +238,13 @@ Parameters:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
-    Description: Whether to create up to eight CloudWatch alarms. Each node then sends up to seven metrics every minute.
+    Description: Whether to create up to ten CloudWatch alarms. Each node then sends up to nine metrics every minute.
+  AlarmEmail:
+    Type: String
+    Default: ''
+    AllowedPattern: '([^@\s,]+@[^@\s,]+)?'
+    Description: An e-mail address that the alarms notify. It gets nothing until you confirm the first message from AWS.
+    ConstraintDescription: must be one e-mail address, or empty.
   AlarmTopicArn:
     Type: String
     Default: ''
@@ -374,6 +380,7 @@ Conditions:
   HasCertificateAlarm: !And [!Condition HasTls, !Condition HasAlarms]
   HasBackupAlarm: !And [!Condition HasSnapshots, !Condition HasAlarms]
   HasCopyAlarm: !And [!Condition HasCopy, !Condition HasAlarms]
+  HasAlarmEmail: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmEmail, '']]]
   HasAlarmTopic: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmTopicArn, '']]]
   # Format 1
   IsFormat1: !Equals [!Ref StackFormat, '1']
@@ -1098,7 +1105,17 @@ Resources:
         EvaluateTargetHealth: false
 
   # --- Alarms
-  # Some ignore missing metrics, because NotReadyAlarm covers that.
+  # Not encrypted, because CloudWatch cannot use the default key of SNS.
+  EmailTopic:
+    Type: AWS::SNS::Topic
+    Condition: HasAlarmEmail
+    Properties:
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
+  EmailSubscription:
+    Type: AWS::SNS::Subscription
+    Condition: HasAlarmEmail
+    Properties: { TopicArn: !Ref EmailTopic, Protocol: email, Endpoint: !Ref AlarmEmail }
+  # Some alarms ignore missing metrics, because NotReadyAlarm covers that.
   NotReadyAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1116,8 +1133,8 @@ Resources:
       Threshold: 1
       ComparisonOperator: LessThanThreshold
       TreatMissingData: breaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   NoLeaderAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1136,8 +1153,8 @@ Resources:
       Threshold: 1
       ComparisonOperator: LessThanThreshold
       TreatMissingData: breaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   NotConvergedAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1156,8 +1173,8 @@ Resources:
       Threshold: 1
       ComparisonOperator: LessThanThreshold
       TreatMissingData: breaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   CertificateAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1175,8 +1192,8 @@ Resources:
       Threshold: 21
       ComparisonOperator: LessThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   DatabaseAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1194,8 +1211,8 @@ Resources:
       Threshold: 85
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   DataVolumeAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1211,8 +1228,8 @@ Resources:
       Threshold: 80
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   BackupAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1230,9 +1247,44 @@ Resources:
       Threshold: 1
       ComparisonOperator: LessThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+  DataDiffersAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasAlarms
+    Properties:
+      AlarmDescription: The members have had different data. See "The data of a member differs" in docs/runbooks.md.
+      Namespace: etcd-aws
+      MetricName: DataDiffers
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
+      Statistic: Maximum
+      Period: 60
+      EvaluationPeriods: 15
+      DatapointsToAlarm: 1
+      Threshold: 0
+      ComparisonOperator: GreaterThanThreshold
+      TreatMissingData: notBreaching
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
+  RecoveryAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasAlarms
+    Properties:
+      AlarmDescription: The cluster was lost, and has restored itself. "etcd-aws status" says which writes may be lost.
+      Namespace: etcd-aws
+      MetricName: Recovered
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
+      Statistic: Maximum
+      Period: 60
+      EvaluationPeriods: 1
+      Threshold: 0
+      ComparisonOperator: GreaterThanThreshold
+      TreatMissingData: notBreaching
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   # S3 reports failures in this region, but the lag in the region of the copy. So backup-copy.yaml has that alarm.
   CopyFailedAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1251,8 +1303,8 @@ Resources:
       Threshold: 0
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
+      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
 
 Outputs:

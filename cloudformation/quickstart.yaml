@@ -21,7 +21,7 @@ Metadata:
       - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
       - Label: { default: Alarms }
-        Parameters: [Alarms, AlarmTopicArn]
+        Parameters: [Alarms, AlarmEmail, AlarmTopicArn]
       - Label: { default: Software (verified with SHA-256) }
         Parameters: [TemplatesUrl, BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: Network }
@@ -55,6 +55,7 @@ Metadata:
       HostedZoneId: { default: Hosted zone }
       DnsName: { default: DNS name }
       Alarms: { default: CloudWatch alarms }
+      AlarmEmail: { default: E-mail address for alarms }
       AlarmTopicArn: { default: SNS topic for alarms }
       TemplatesUrl: { default: URL of the nested templates }
       BundleUrl: { default: etcd-aws bundle }
@@ -234,7 +235,13 @@ Parameters:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
-    Description: Whether to create up to eight CloudWatch alarms. Each node then sends up to seven metrics every minute.
+    Description: Whether to create up to ten CloudWatch alarms. Each node then sends up to nine metrics every minute.
+  AlarmEmail:
+    Type: String
+    Default: ''
+    AllowedPattern: '([^@\s,]+@[^@\s,]+)?'
+    Description: An e-mail address that the alarms notify. It gets nothing until you confirm the first message from AWS.
+    ConstraintDescription: must be one e-mail address, or empty.
   AlarmTopicArn:
     Type: String
     Default: ''
@@ -348,6 +355,7 @@ Conditions:
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
+  HasAlarmEmail: !Not [!Equals [!Ref AlarmEmail, '']]
   HasVersionDays: !Not [!Equals [!Ref SnapshotVersionDays, '14']]
   HasSystemVolumeSize: !Not [!Equals [!Ref SystemVolumeSize, '10']]
   HasZones: !Not [!Equals [!Ref AvailabilityZones, '']]
@@ -399,6 +407,7 @@ Resources:
         HostedZoneId: !Ref HostedZoneId
         DnsName: !Ref DnsName
         Alarms: !Ref Alarms
+        AlarmEmail: !If [HasAlarmEmail, !Ref AlarmEmail, !Ref 'AWS::NoValue']
         AlarmTopicArn: !Ref AlarmTopicArn
         BundleUrl: !Ref BundleUrl
         BundleSha256: !Ref BundleSha256

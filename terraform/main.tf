@@ -56,6 +56,7 @@ locals {
     HostedZoneId             = var.HostedZoneId
     DnsName                  = var.DnsName
     Alarms                   = var.Alarms
+    AlarmEmail               = var.AlarmEmail
     AlarmTopicArn            = var.AlarmTopicArn
     StackFormat              = var.StackFormat
     OperatingSystem          = var.OperatingSystem

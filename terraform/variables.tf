@@ -186,7 +186,13 @@ variable "DnsName" {
 }
 
 variable "Alarms" {
-  description = "Whether to create up to eight CloudWatch alarms. Each node then sends up to seven metrics every minute."
+  description = "Whether to create up to ten CloudWatch alarms. Each node then sends up to nine metrics every minute."
+  type        = string
+  default     = null
+}
+
+variable "AlarmEmail" {
+  description = "An e-mail address that the alarms notify. It gets nothing until you confirm the first message from AWS."
   type        = string
   default     = null
 }

@@ -43,6 +43,8 @@ VARIANTS = [
     {"OperatingSystem": "debian-12"},
     {"TlsAuthoritySource": "secretsmanager", "TlsAuthority": "etcd/ca"},
     {"TlsAuthoritySource": "ssm", "TlsAuthority": "etcd/ca", "TlsKmsKeyArn": KEY},
+    {"ClusterToken": "token"},
+    {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic"},
     {"CopyBucket": "copy"},
     {"RestoreFrom": "s3://old/etcd"},
 ]

@@ -65,7 +65,7 @@ CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
         "tls": [{}, {"Tls": "no"}, {"TlsKmsKeyArn": "arn:aws:kms:us-east-1:123456789012:key/b"}],
         "access": [{}, {"AdminAccess": "none"}, {"AdminAccess": "ssh", "KeyName": "key", "SshSecurityGroupId": "sg-12345678"}],
         "names": [{}, {"LoadBalancer": "yes"}, {"LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal"}],
-        "alarms": [{}, {"Alarms": "no"}, {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic"}],
+        "alarms": [{}, {"Alarms": "no"}, {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic", "AlarmEmail": "a@example.com"}],
     },
     "etcd-proxy": {
         "machines": [{}, {"Architecture": "arm64"}, {"InstanceType": "m7i.large"}],
@@ -103,7 +103,7 @@ WITHOUT_RESOURCE = {
 WITHOUT_TAGS = {
     "AWS::EC2::Route", "AWS::EC2::SecurityGroupEgress", "AWS::EC2::SecurityGroupIngress", "AWS::EC2::SubnetRouteTableAssociation",
     "AWS::EC2::VPCGatewayAttachment", "AWS::ElasticLoadBalancingV2::Listener", "AWS::IAM::InstanceProfile", "AWS::IAM::RolePolicy",
-    "AWS::Logs::LogStream", "AWS::Route53::RecordSet", "AWS::S3::BucketPolicy",
+    "AWS::Logs::LogStream", "AWS::Route53::RecordSet", "AWS::S3::BucketPolicy", "AWS::SNS::Subscription",
 }  # fmt: skip
 
 

@@ -8,7 +8,9 @@ from test_released_stacks import RELEASES, template_in
 from test_templates import NAMES, Rendering, Template, listed
 
 # Everything else must outlive the instances, also a type that a template gets later.
-NOT_FOR_NODES = ("AWS::CloudWatch::Alarm", "AWS::Route53::RecordSet", "AWS::ElasticLoadBalancingV2::Listener", "AWS::ElasticLoadBalancingV2::LoadBalancer")
+NOT_FOR_NODES = (
+    "AWS::CloudWatch::Alarm", "AWS::SNS::", "AWS::Route53::RecordSet", "AWS::ElasticLoadBalancingV2::Listener", "AWS::ElasticLoadBalancingV2::LoadBalancer",
+)  # fmt: skip
 
 
 def deleted_too_early(template: Template) -> set[str]:

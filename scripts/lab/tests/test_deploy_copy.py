@@ -11,19 +11,19 @@ from server import listen, serve
 from support import ROOT, SCRIPTS, run
 
 PAGE = runbooks.sections(ROOT / "docs/backup-copy.md")
-TOPIC = "arn:aws:sns:eu-west-1:123456789012:topic"
 
 
 class CopyCommandsTest(OperatorTest):
     def follow(self, commands: str, **variables: str) -> str:
-        variables |= {"BUCKET": "source", "COPY_REGION": "eu-west-1", "COPY_TOPIC_ARN": TOPIC}
+        variables |= {"BUCKET": "source", "COPY_REGION": "eu-west-1", "EMAIL": "a@example.com"}
         return run("env", "-C", ROOT, "bash", "-ec", commands, text="yes\n", **self.environment | variables)
 
     def test_oneStackMakesTheBucketAndOneParameterCopiesToIt(self) -> None:
         self.deploy_stack("etcd-peers")
         create, turn_on = PAGE["Set it up"]
-        bucket = self.follow(create).split("\nCopyBucket\t")[1].strip()
-        self.assertEqual([TOPIC], self.aws.stack("etcd-copy").properties("CopyLagAlarm")["AlarmActions"])
+        bucket, rest = self.follow(create).split("\nCopyBucket\t")[1].split("\n", 1)
+        self.assertIn("a@example.com. Confirm the subscription", rest)
+        self.assertEqual(["<EmailTopic>"], self.aws.stack("etcd-copy").properties("CopyLagAlarm")["AlarmActions"])
         self.report_leader("etcd", 1)
         self.assertRegex(self.follow(turn_on, COPY_BUCKET=bucket), "(?s)Copy the existing files.*metrics of the copy.*CopyRoleArn")
         (rule,) = self.aws.stack("etcd").properties("SnapshotBucket")["ReplicationConfiguration"]["Rules"]

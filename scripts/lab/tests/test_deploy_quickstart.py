@@ -84,12 +84,14 @@ class QuickstartTest(OperatorTest):
 
     def test_theManualLeadsToProductionAndPatchesTheNodes(self) -> None:
         def follow(commands: str) -> str:
-            return run("env", "-C", self.release, "bash", "-ec", commands, text="yes\n", TOPIC_ARN=TOPIC, **self.environment)
+            return run("env", "-C", self.release, "bash", "-ec", commands, text="yes\n", EMAIL="a@example.com", **self.environment)
 
         self.quickstart(*self.options)
         self.report_leader("etcd-Peers-2", 1)
         said = follow(f"{runbooks.block('From the quickstart to production', 'NatGateways').strip()} --java {self.java}")
         self.assertNotRegex(said, "warning|cannot")
+        self.assertIn("a@example.com. Confirm the subscription", said)
+        self.assertNotIn("notify nobody", said)
         self.assertRegex(said, r"\$110  NAT gateways")
         self.assertTrue(self.aws.stack("etcd-Network-1").has("NatGatewayC"))
         before, self.aws.newest_image = self.aws.stack("etcd").parameters, "ami-87654321"
@@ -105,7 +107,7 @@ class QuickstartTest(OperatorTest):
         self.assertIn("--target i-00000000000000000", self.quickstart(*self.options, "--parameter", "WithProxy=no"))
 
     def test_nothingIsCreatedBeforeTheAnswer(self) -> None:
-        self.assertRegex(self.quickstart(answer="no", code=1), f"(?s)3 etcd members on t3.medium.*the private bucket {BUCKET}.*roughly [$]161 a month .*December 2026.*nothing was changed")
+        self.assertRegex(self.quickstart(answer="no", code=1), f"(?s)3 etcd members on t3.medium.*the private bucket {BUCKET}.*roughly [$]162 a month .*December 2026.*nothing was changed")
         self.assert_nothing_was_created()
 
     def test_theBucketIsCreatedInTheRegionAndOnlyAnOwnOneIsUsed(self) -> None:

@@ -33,7 +33,8 @@ member_items() { # COUNT
     if [[ $(value Snapshots) == yes ]]; then item "requests to S3" 6; fi
     if [[ -n $(value CopyBucket) ]]; then item "requests and metrics of the copy" 4; fi
     if [[ $(value Alarms) == yes ]]; then
-        item "metrics and alarms" 7 0.40
+        item "metrics and alarms" 8 0.40
+        item "metrics and alarms" 0.10 # the alarm for a recovery, which has no metric before one
         item "metrics and alarms" "$1" 60 "$HOURS" 0.00001 # a request each minute
     fi
     if [[ $(value Tls) != no && $(value StackFormat) != 1 ]]; then item secrets 2 0.40; fi

@@ -13,6 +13,9 @@ public final class AlarmMetrics {
     /** Converged drops to 0 only after this time. A normal replacement is faster. */
     private static final Duration CONVERGED_WITHIN = Duration.ofMinutes(2);
 
+    /** Recovered is 1 for this time after an automatic recovery. */
+    private static final Duration RECOVERY_REPORTED = Duration.ofHours(1);
+
     private static final String BACKUP_CONDITIONS =
             "etcd_aws_condition\\{kind=\"(no_backups|backups_failing|drill_failed|drill_skipped|recording_behind|recording_gap)\"\\}";
 
@@ -32,6 +35,14 @@ public final class AlarmMetrics {
                 oneIf(values(etcdAwsPage, "etcd_aws_since_converged_seconds")
                         .anyMatch(seconds -> seconds <= CONVERGED_WITHIN.toSeconds())));
         values(etcdAwsPage, BACKUP_CONDITIONS).max().ifPresent(worst -> metrics.put("BackedUp", oneIf(worst <= 0)));
+        values(etcdAwsPage, "etcd_aws_condition\\{kind=\"data_differs\"\\}")
+                .max()
+                .ifPresent(open -> metrics.put("DataDiffers", oneIf(open > 0)));
+        values(etcdAwsPage, "etcd_aws_last_automatic_recovery_timestamp_seconds")
+                .filter(seconds -> seconds > 0)
+                .max()
+                .ifPresent(last ->
+                        metrics.put("Recovered", oneIf(now.getEpochSecond() - last < RECOVERY_REPORTED.toSeconds())));
         values(etcdAwsPage, "etcd_aws_certificate_expiry_timestamp_seconds(\\{.*\\})?")
                 .min()
                 .ifPresent(first -> metrics.put("CertificateDays", (long)

@@ -56,6 +56,23 @@ class AlarmMetricsTest {
         assertEquals(reported, ofEtcdAws(lines).get("CertificateDays"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.0, 0", "1.0, 1"})
+    void onlyItsOwnConditionCountsForDataDiffers(String open, long differs) {
+        Map<String, Long> metrics = ofEtcdAws(
+                "etcd_aws_condition{kind=\"no_backups\"} 1.0", "etcd_aws_condition{kind=\"data_differs\"} " + open);
+        assertEquals(differs, metrics.get("DataDiffers"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.800000005E9, 1", "1.799996401E9, 1", "1.7999964E9, 0", "0.0,"})
+    void anAutomaticRecoveryIsReportedForAnHour(String time, Long recovered) {
+        assertEquals(
+                recovered,
+                ofEtcdAws("etcd_aws_last_automatic_recovery_timestamp_seconds " + time)
+                        .get("Recovered"));
+    }
+
     @Test
     void etcdTellsOfItsLeaderAndItsQuota() {
         String page = """
