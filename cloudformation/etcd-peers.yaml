@@ -7,7 +7,7 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: { default: Cluster }
-        Parameters: [ClusterSize, ClusterToken]
+        Parameters: [ClusterSize, Settings, ClusterToken]
       - Label: { default: Network }
         Parameters: [VpcId, SubnetIds]
       - Label: { default: Instances }
@@ -15,7 +15,7 @@ Metadata:
       - Label: { default: Disks }
         Parameters: [DataVolumeSize, DatabaseQuota, DataVolumeIops, SystemVolumeSize, VolumeKmsKeyArn, DataVolumesOnTermination]
       - Label: { default: Backups }
-        Parameters: [Snapshots, SnapshotVersionDays, SnapshotKmsKey, CopyBucket, CopyKmsKey, RestoreFrom, RestoreAcceptDataLoss]
+        Parameters: [Snapshots, SnapshotVersionDays, SnapshotKmsKey, CopyBucket, CopyKmsKey, RestoreFrom, RestoreAcceptDataLoss, AutomaticRecovery]
       - Label: { default: Software (verified with SHA-256) }
         Parameters: [BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: TLS }
@@ -36,6 +36,15 @@ Parameters:
     AllowedValues: ['1', '3', '5', '7']
     Description: The number of etcd members. 3 members tolerate one failure, 5 tolerate two, and 7 tolerate three.
     ConstraintDescription: must be 1, 3, 5 or 7. An even number tolerates no more failures than the odd number below it.
+  Settings:
+    Type: String
+    Default: ''
+    AllowedPattern: '[ -~]*'
+    Description: >-
+      Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h
+      ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See
+      docs/configuration.md.
+    ConstraintDescription: must be one line of ASCII text.
   ClusterToken:
     Type: String
     Default: ''
@@ -162,6 +171,13 @@ Parameters:
     Default: 'no'
     AllowedValues: ['no', 'yes']
     Description: If `yes`, a backup in RestoreFrom with missing or damaged files gives its newest whole moment. Later writes are lost.
+  AutomaticRecovery:
+    Type: String
+    Default: 'no'
+    AllowedValues: ['no', 'yes']
+    Description: >-
+      If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost, and old
+      locks return. A change replaces the instances one by one. See docs/recovery.md.
   BundleUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
@@ -375,6 +391,8 @@ Conditions:
   HasCopy: !And [!Condition HasSnapshots, !Not [!Equals [!Ref CopyBucket, '']]]
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
+  HasSettings: !Not [!Equals [!Ref Settings, '']]
+  Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarms: !Equals [!Ref Alarms, 'yes']
   HasCertificateAlarm: !And [!Condition HasTls, !Condition HasAlarms]
@@ -863,7 +881,8 @@ Resources:
             Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
           - ResourceType: network-interface
             Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
-        # Any change of this text replaces the nodes. So RestoreOption and LossOption bring their own space.
+        # Any change of this text replaces the nodes. So the options that were added later bring their own space.
+        # Settings stands in single quotes, with '\'' for each of its own, so that the shell takes any text as text.
         UserData:
           Fn::Base64: !Sub
             - |
@@ -929,7 +948,7 @@ Resources:
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
-                  --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'
+                  --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${SettingsOption}
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
               TlsOption: !If
                 - HasOwnAuthority
@@ -945,6 +964,11 @@ Resources:
               SnapshotOption: !If [HasSnapshots, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']
               RestoreOption: !If [HasRestore, !Sub ' --set ''ETCD_AWS_BOOTSTRAP_RESTORE_FROM=${RestoreFrom}''', '']
               LossOption: !If [AcceptsLoss, ' --set ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true', '']
+              RecoveryOption: !If [Recovers, ' --set ETCD_AWS_RECOVERY_AUTOMATIC=on', '']
+              SettingsOption: !If
+                - HasSettings
+                - !Join ['', [" --settings '", !Join ["'\\''", !Split ["'", !Ref Settings]], "'"]]
+                - ''
 
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup

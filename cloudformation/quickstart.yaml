@@ -7,13 +7,13 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: { default: Cluster }
-        Parameters: [ClusterSize, WithProxy]
+        Parameters: [ClusterSize, Settings, WithProxy]
       - Label: { default: Instances }
         Parameters: [Architecture, ImageId, InstanceType]
       - Label: { default: Disks }
         Parameters: [DataVolumeSize, DatabaseQuota, DataVolumeIops, SystemVolumeSize, VolumeKmsKeyArn, DataVolumesOnTermination]
       - Label: { default: Backups }
-        Parameters: [Snapshots, SnapshotVersionDays, SnapshotKmsKey, CopyBucket, CopyKmsKey, RestoreFrom, RestoreAcceptDataLoss]
+        Parameters: [Snapshots, SnapshotVersionDays, SnapshotKmsKey, CopyBucket, CopyKmsKey, RestoreFrom, RestoreAcceptDataLoss, AutomaticRecovery]
       - Label: { default: TLS }
         Parameters: [TlsKmsKeyArn]
       - Label: { default: Access }
@@ -30,6 +30,7 @@ Metadata:
         Parameters: [StackFormat, OperatingSystem]
     ParameterLabels:
       ClusterSize: { default: Number of members }
+      Settings: { default: Settings of etcd-aws and etcd }
       WithProxy: { default: Create a client instance }
       ImageId: { default: Image (AMI) }
       Architecture: { default: Architecture }
@@ -47,6 +48,7 @@ Metadata:
       CopyKmsKey: { default: KMS key for the copy }
       RestoreFrom: { default: Backup to start from }
       RestoreAcceptDataLoss: { default: Accept an incomplete backup }
+      AutomaticRecovery: { default: Restore a lost cluster automatically }
       TlsKmsKeyArn: { default: KMS key for the secrets }
       AdminAccess: { default: Operator access }
       KeyName: { default: SSH key }
@@ -75,6 +77,15 @@ Parameters:
     AllowedValues: ['1', '3', '5', '7']
     Description: The number of etcd members. 3 members tolerate one failure, 5 tolerate two, and 7 tolerate three.
     ConstraintDescription: must be 1, 3, 5 or 7.
+  Settings:
+    Type: String
+    Default: ''
+    AllowedPattern: '[ -~]*'
+    Description: >-
+      Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h
+      ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See
+      docs/configuration.md.
+    ConstraintDescription: must be one line of ASCII text.
   WithProxy:
     Type: String
     Default: 'yes'
@@ -189,6 +200,13 @@ Parameters:
     Default: 'no'
     AllowedValues: ['no', 'yes']
     Description: If `yes`, a backup in RestoreFrom with missing or damaged files gives its newest whole moment. Later writes are lost.
+  AutomaticRecovery:
+    Type: String
+    Default: 'no'
+    AllowedValues: ['no', 'yes']
+    Description: >-
+      If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost, and old
+      locks return. A change replaces the instances one by one. See docs/recovery.md.
   TlsKmsKeyArn:
     Type: String
     Default: ''
@@ -354,6 +372,8 @@ Conditions:
   HasCopy: !Not [!Equals [!Ref CopyBucket, '']]
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
+  HasSettings: !Not [!Equals [!Ref Settings, '']]
+  Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarmEmail: !Not [!Equals [!Ref AlarmEmail, '']]
   HasVersionDays: !Not [!Equals [!Ref SnapshotVersionDays, '14']]
@@ -383,6 +403,7 @@ Resources:
         VpcId: !GetAtt Network.Outputs.VpcId
         SubnetIds: !GetAtt Network.Outputs.SubnetIds
         ClusterSize: !Ref ClusterSize
+        Settings: !If [HasSettings, !Ref Settings, !Ref 'AWS::NoValue']
         Architecture: !Ref Architecture
         ImageId: !Ref ImageId
         InstanceType: !Ref InstanceType
@@ -399,6 +420,7 @@ Resources:
         CopyKmsKey: !If [HasCopyKey, !Ref CopyKmsKey, !Ref 'AWS::NoValue']
         RestoreFrom: !If [HasRestore, !Ref RestoreFrom, !Ref 'AWS::NoValue']
         RestoreAcceptDataLoss: !If [AcceptsLoss, 'yes', !Ref 'AWS::NoValue']
+        AutomaticRecovery: !If [Recovers, 'yes', !Ref 'AWS::NoValue']
         TlsKmsKeyArn: !Ref TlsKmsKeyArn
         AdminAccess: !Ref AdminAccess
         KeyName: !Ref KeyName

@@ -24,6 +24,7 @@ locals {
 
   parameters = {
     ClusterSize              = var.ClusterSize
+    Settings                 = var.Settings
     ClusterToken             = var.ClusterToken
     VpcId                    = var.VpcId
     SubnetIds                = var.SubnetIds
@@ -43,6 +44,7 @@ locals {
     CopyKmsKey               = var.CopyKmsKey
     RestoreFrom              = var.RestoreFrom
     RestoreAcceptDataLoss    = var.RestoreAcceptDataLoss
+    AutomaticRecovery        = var.AutomaticRecovery
     BundleUrl                = var.BundleUrl
     BundleSha256             = var.BundleSha256
     EtcdUrl                  = var.EtcdUrl

@@ -6,6 +6,12 @@ variable "ClusterSize" {
   default     = null
 }
 
+variable "Settings" {
+  description = "Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See docs/configuration.md."
+  type        = string
+  default     = null
+}
+
 variable "ClusterToken" {
   description = "etcd derives the cluster id from this token. Different tokens keep clusters apart when IP addresses are reused. If empty, the stack name is used. Never change it after the cluster is created."
   type        = string
@@ -113,6 +119,12 @@ variable "RestoreFrom" {
 
 variable "RestoreAcceptDataLoss" {
   description = "If `yes`, a backup in RestoreFrom with missing or damaged files gives its newest whole moment. Later writes are lost."
+  type        = string
+  default     = null
+}
+
+variable "AutomaticRecovery" {
+  description = "If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost, and old locks return. A change replaces the instances one by one. See docs/recovery.md."
   type        = string
   default     = null
 }

@@ -1,5 +1,8 @@
 """Checks that a quickstart can become a production stack by an update."""
 
+import itertools
+import re
+import subprocess
 import unittest
 
 from test_released_stacks import (
@@ -19,7 +22,7 @@ PRODUCTION = {
     "ClusterSize": "5", "InstanceType": "m7i.large", "DataVolumeSize": "100", "DatabaseQuota": "8", "DataVolumeIops": "6000",
     "VolumeKmsKeyArn": KEY, "TlsKmsKeyArn": KEY, "SnapshotKmsKey": KEY, "DataVolumesOnTermination": "keep", "AlarmTopicArn": TOPIC,
     "LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal", "SystemVolumeSize": "20", "SnapshotVersionDays": "30",
-    "CopyBucket": "copy", "CopyKmsKey": KEY,
+    "CopyBucket": "copy", "CopyKmsKey": KEY, "Settings": "ETCD_LOG_LEVEL=warn", "AutomaticRecovery": "yes", "AlarmEmail": "a@example.com",
 }  # fmt: skip
 
 
@@ -37,9 +40,36 @@ class QuickstartTemplateTest(unittest.TestCase):
         given = self.production.template["Resources"]["Peers"]["Properties"]["Parameters"]
         self.assertEqual(peers.keys() - {"ClusterToken", "TlsAuthority"}, given.keys())
 
-    def test_everyAlarmNotifiesTheTopic(self) -> None:
-        alarms = nested_stack(ROOT, self.production.resources["Peers"]).of_type("AWS::CloudWatch::Alarm")
-        self.assertEqual([[TOPIC]] * 8, [alarm["AlarmActions"] for alarm in alarms.values()])
+    def members(self, **parameters: str) -> Rendering:
+        return nested_stack(ROOT, Rendering(template_in(ROOT, "quickstart"), REQUIRED | parameters).resources["Peers"])
+
+    def test_everyAlarmNotifiesTheAddressAndTheTopic(self) -> None:
+        for address, topic in itertools.product(("", "a@example.com"), ("", TOPIC)):
+            given = {"AlarmEmail": address, "AlarmTopicArn": topic}
+            topics = ["<EmailTopic>"] * bool(address) + [TOPIC] * bool(topic)
+            for stack, count in ((self.members(CopyBucket="copy", **given), 10), (Rendering(template_in(ROOT, "backup-copy"), given), 1)):
+                alarms = stack.of_type("AWS::CloudWatch::Alarm").values()
+                self.assertEqual([(topics, topics)] * count, [(alarm["AlarmActions"], alarm["OKActions"]) for alarm in alarms])
+                subscription = {"TopicArn": "<EmailTopic>", "Protocol": "email", "Endpoint": address}
+                self.assertEqual([subscription] * bool(address), list(stack.of_type("AWS::SNS::Subscription").values()))
+
+    def test_everyMetricOfTheNodesHasItsAlarm(self) -> None:
+        source = "".join(path.read_text() for path in (ROOT / "src/main/java/io/etcdaws/node").rglob("*Metrics*.java"))
+        alarms = self.members().of_type("AWS::CloudWatch::Alarm").values()
+        self.assertEqual(sorted(re.findall(r'metrics\.put\(\s*"(\w+)"', source)), sorted(alarm["MetricName"] for alarm in alarms))
+
+    def test_recoveryIsAutomaticOnlyOnRequest(self) -> None:
+        self.assertNotIn("RECOVERY", self.members().user_data())
+        self.assertIn(" --set ETCD_AWS_RECOVERY_AUTOMATIC=on\n", self.members(AutomaticRecovery="yes").user_data())
+
+    def test_theShellPassesAnySettingsOnAsText(self) -> None:
+        for text in ("ETCD_A=1 ETCD_B=2", """A='$(echo a)' B="`echo b` $HOME" ; exit 3 # ' * \\""", "'", "${AWS::Region}"):
+            command = self.members(Settings=text).user_data().split("etcd-aws setup")[1]
+            words = subprocess.run(["bash", "-euc", f"printf '%s\\n' {command}"], capture_output=True, text=True, check=True).stdout
+            self.assertEqual(["--settings", text], words.splitlines()[-2:])
+
+    def test_theLongestSettingsFitIntoTheUserData(self) -> None:
+        self.assertLess(len(self.members(**PRODUCTION | {"Settings": "A='b' " * (4096 // 6)}).user_data()), 16_384)
 
     def test_theClientCanDecryptItsCertificate(self) -> None:
         statements = nested_stack(ROOT, self.production.resources["Proxy"]).statements()

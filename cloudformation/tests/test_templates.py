@@ -54,7 +54,7 @@ COMMON = {
 # Values that make each condition true and false.
 CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
     "etcd-peers": {
-        "token": [{}, {"ClusterToken": "token"}],
+        "token": [{}, {"ClusterToken": "token", "Settings": "ETCD_LOG_LEVEL=warn", "AutomaticRecovery": "yes"}],
         "size": [{"ClusterSize": size} for size in ("1", "3", "5", "7")],
         "machines": [
             {},

@@ -35,9 +35,10 @@ esac
 
 def user_data() -> str:
     values = {"BundleUrl": "s3://bucket/bundle.tar.gz", "BundleSha256": sha256(BUNDLE), "ClusterToken": "test", "LoadBalancer": "yes"}
+    values["Settings"] = f"AWS_ENDPOINT_URL='{AWS_URL}' ETCD_SNAPSHOT_COUNT=5000"
     values |= {"EtcdUrl": "s3://bucket/etcd.tar.gz", "EtcdSha256": etcd_release(ETCD_OF_NEW_STACKS).checksum}
     (template,) = Rendering(Template("etcd-peers"), values).of_type("AWS::EC2::LaunchTemplate").values()
-    script = str(template["LaunchTemplateData"]["UserData"]).replace("--set ETCD", f"--set AWS_ENDPOINT_URL={AWS_URL} --set ETCD")
+    script = str(template["LaunchTemplateData"]["UserData"])
     return script.replace(PSEUDO["AuthoritySecret"], "etcd/authority").replace(PSEUDO["ClientSecret"], "etcd/client")
 
 

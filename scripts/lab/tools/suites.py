@@ -103,7 +103,7 @@ ALL = [
     slow_unit_tests("mutants", "membership backup maintenance", MUTANTS),
     slow_unit_tests("slow-unit", "membership backup maintenance node", ["*Test", *(f"!{name}" for name in SEEDS + SEEDS_OF_DATA + MUTANTS)]),
     python("node-scripts", "node", "released_node node_formats setup old_commands reports package", needs_root=True),
-    python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check policies stack_formats lint"),
+    python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check settings_check policies stack_formats lint"),
     python("permissions", "deploy membership backup", "permissions"),
     python("page", "health sandbox", "page monitoring sandbox"),
     Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),

@@ -11,14 +11,13 @@ fact_of_backup() { # NAME
 
 in_gib() { echo $((($1 + GIB_BYTES - 1) / GIB_BYTES)); } # BYTES, rounded up
 
-# The program makes the checks of a restore. It gets the credentials from the AWS CLI, because it knows no single sign-on.
+# The program makes the checks of a restore. It gets the credentials from the AWS CLI, which knows more ways to log in.
 run_inspection() ( # URL [OPTION]
     local name text
     while IFS='=' read -r name text; do
         if [[ $name == AWS_* ]]; then export "$name=$text"; fi
     done < <(aws configure export-credentials --format env-no-export 2>/dev/null || true)
-    if [[ -z ${JAVA_HOME:-} ]] && "$work/etcd-aws/java/bin/java" -version &>/dev/null; then export JAVA_HOME=$work/etcd-aws/java; fi
-    AWS_REGION=$(own_region) JVM_SETTINGS=/dev/null "$BASH" "$root/scripts/etcd-aws" snapshot inspect --from "$@"
+    AWS_REGION=$(own_region) run_program snapshot inspect --from "$@"
 )
 
 inspect_backup() { # URL

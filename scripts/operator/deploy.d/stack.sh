@@ -58,6 +58,7 @@ prepare_stack() {
     choose_image
     get_etcd
     check_architecture
+    check_settings
     check_restore
     check_quorum
 }

@@ -4,6 +4,7 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.os.ShellWords;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -30,7 +31,7 @@ public final class GivenOptions {
 
     /** Without the last run. */
     public static SetupOptions of(List<String> words) {
-        return new SetupOptions(words, Path.of("").toAbsolutePath().toString());
+        return new SetupOptions(words, Path.of("").toAbsolutePath().toString(), ShellWords::split);
     }
 
     private static List<String> ofLastRun(Machine machine, PrintStream errors)

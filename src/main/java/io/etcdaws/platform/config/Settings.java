@@ -142,6 +142,12 @@ public record Settings(
         }
     }
 
+    /** Whether this is the ETCD_AWS_ variable of a key. */
+    public static boolean isVariable(String name) {
+        return new SettingsSources()
+                .keys().stream().map(EnvironmentVariables::nameOf).anyMatch(name::equals);
+    }
+
     /** Any invalid setting causes a {@link ConfigurationException}. */
     public static Settings load(Overrides overrides, Map<String, String> environment) {
         Optional<ConfigurationFile> file = overrides.file().map(ConfigurationFile::converting);

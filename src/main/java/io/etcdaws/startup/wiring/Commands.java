@@ -25,6 +25,7 @@ import io.etcdaws.node.reports.EndpointsCommand;
 import io.etcdaws.node.reports.IamPolicyCommand;
 import io.etcdaws.node.reports.MetricsCommand;
 import io.etcdaws.node.setup.LocalHost;
+import io.etcdaws.node.setup.commands.ForDeployCommand;
 import io.etcdaws.node.setup.commands.ForInstallCommand;
 import io.etcdaws.node.setup.commands.SetupCommand;
 import io.etcdaws.platform.cli.Command;
@@ -64,6 +65,7 @@ public final class Commands {
                         List.of(
                                 new SetupCommand(LocalHost::open),
                                 new ForInstallCommand(LocalHost::open),
+                                new ForDeployCommand(),
                                 new IamPolicyCommand(),
                                 new SandboxCommand(),
                                 new ManualCommand(),

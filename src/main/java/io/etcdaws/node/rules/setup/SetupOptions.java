@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +35,8 @@ public final class SetupOptions {
             "--audit-log",
             "--signal");
 
-    private static final List<String> OTHER_VALUES = List.of("--tls-name", "--set", "--etcd-set", "--restart-etcd");
+    private static final List<String> OTHER_VALUES =
+            List.of("--tls-name", "--set", "--etcd-set", "--settings", "--restart-etcd");
     private static final List<String> STORED_FLAGS = List.of("--session-manager", "--ec2-clock", "--metrics");
 
     private final Map<String, String> values = new HashMap<>(Map.of("--role", "member", "--data-device", "none"));
@@ -45,8 +47,14 @@ public final class SetupOptions {
     private final List<String> unknown = new ArrayList<>();
     private final List<String> malformed = new ArrayList<>();
 
-    /** The directory completes a relative path of the authority, because the timer that reads it runs in another one. */
-    public SetupOptions(List<String> words, String workingDirectory) {
+    private final Function<String, List<String>> splitter;
+
+    /**
+     * The directory completes a relative path of the authority, because the timer that reads it runs in another one. The splitter
+     * divides the text of {@code --settings} as a shell does.
+     */
+    public SetupOptions(List<String> words, String workingDirectory, Function<String, List<String>> splitter) {
+        this.splitter = splitter;
         for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
             String name = rest.next();
             if (STORED_FLAGS.contains(name) || name.equals("--no-start")) {
@@ -70,6 +78,7 @@ public final class SetupOptions {
             case "--tls-name" -> tlsNames.add(value);
             case "--set" -> assign(settings, value, "[A-Z][A-Z0-9_]*", "--set requires KEY=VALUE");
             case "--etcd-set" -> assign(etcdSettings, value, "ETCD_[A-Z0-9_]*", "--etcd-set requires ETCD_KEY=VALUE");
+            case "--settings" -> takeSettings(value, workingDirectory);
             case "--role", "--forwarder", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
             case "--tls-client" -> values.put(name, Schemes.inLowerCase(value));
             case "--tls-authority" ->
@@ -88,6 +97,16 @@ public final class SetupOptions {
                 }
             }
             default -> values.put(name, value);
+        }
+    }
+
+    private void takeSettings(String text, String workingDirectory) {
+        try {
+            for (String setting : splitter.apply(text)) {
+                take(StackSettings.optionFor(setting), setting, workingDirectory);
+            }
+        } catch (IllegalArgumentException e) {
+            malformed.add("wrong settings: " + e.getMessage());
         }
     }
 
@@ -210,11 +229,11 @@ public final class SetupOptions {
         return value("--restart-etcd");
     }
 
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         return Collections.unmodifiableMap(settings);
     }
 
-    Map<String, String> etcdSettings() {
+    public Map<String, String> etcdSettings() {
         return Collections.unmodifiableMap(etcdSettings);
     }
 

@@ -73,6 +73,11 @@ public final class SetupArguments {
                     "KEY=VALUE",
                     "A line for /etc/etcd-aws/etcd.env, the environment of etcd, such as"
                             + " ETCD_SNAPSHOT_COUNT=1000."),
+            text(
+                    "--settings",
+                    "TEXT",
+                    "Several settings for --set and --etcd-set, as in the templates' parameter Settings: NAME=VALUE,"
+                            + " separated by spaces, and quoted as in a shell. Refuses those that all members must share, such as ports."),
             flag(
                     "--session-manager",
                     "Let operators connect through Session Manager: install its agent if the image has none."),

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SetupOptionsTest {
     static SetupOptions options(String line) {
-        return new SetupOptions(ShellWords.split(line), "/root");
+        return new SetupOptions(ShellWords.split(line), "/root", ShellWords::split);
     }
 
     @Test
@@ -24,6 +24,16 @@ class SetupOptionsTest {
         assertEquals(
                 "--role member --data-device none --tls-authority /root/ca.pem --tls-name x --set C=3 --set A=4 --metrics",
                 String.join(" ", options.toStore(Optional.empty())));
+    }
+
+    @Test
+    void settingsGoToTheProgramThatReadsThemAndOverrideEarlierOptions() {
+        SetupOptions options =
+                options("--etcd-set ETCD_A=1 --settings ' ETCD_AWS_B=a,b=c  ETCD_A=2 JVM_OPTIONS=\"-c $d\"'");
+
+        assertEquals(
+                "--set|ETCD_AWS_B=a,b=c|--set|JVM_OPTIONS=-c $d|--etcd-set|ETCD_A=2",
+                String.join("|", options.toStore(Optional.empty())).split("none\\|", 2)[1]);
     }
 
     @Test
@@ -61,7 +71,7 @@ class SetupOptionsTest {
     @Test
     void aValueWithALineBreakIsRefused() {
         for (String option : List.of("--set", "--etcd-set", "--group", "--cluster-token")) {
-            SetupOptions options = new SetupOptions(List.of(option, "ETCD_A=b\nLD_PRELOAD=c"), "/");
+            SetupOptions options = new SetupOptions(List.of(option, "ETCD_A=b\nLD_PRELOAD=c"), "/", ShellWords::split);
             assertEquals(Optional.of("the value of " + option + " must be one line"), Mistakes.first(options));
         }
     }

@@ -1,0 +1,81 @@
+package io.etcdaws.node.rules.setup;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The settings that one release of etcd lists in its help, each with its default. etcd ignores an unknown variable, and does not start
+ * with a value of the wrong type.
+ */
+public record EtcdHelp(Map<String, String> defaults) {
+    private static final Pattern OPTION = Pattern.compile("^ {2}--([a-z0-9-]+)(?: '([^']*)'$| (\\d+)$| |$)");
+    private static final String FLAG = "1|0|t|f|T|F|true|false|True|False|TRUE|FALSE";
+    private static final String DURATION = "0|(\\d+(\\.\\d+)?(ns|us|ms|s|m|h))+";
+
+    /** etcd reads these, too, or they take more than their default shows. The values are patterns. */
+    private static final Map<String, String> SPECIAL = Map.of(
+            "ETCD_UNSUPPORTED_ARCH", "\\w+",
+            "ETCD_AUTO_COMPACTION_RETENTION", "\\d+|" + DURATION,
+            "ETCD_AUTO_COMPACTION_MODE", "periodic|revision",
+            "ETCD_LOG_LEVEL", "(?i)debug|info|warn|error|panic|fatal");
+
+    public static EtcdHelp of(Stream<String> lines) {
+        Map<String, String> defaults = new HashMap<>();
+        lines.map(OPTION::matcher)
+                .filter(Matcher::find)
+                .forEach(option -> defaults.put(
+                        "ETCD_" + option.group(1).toUpperCase(Locale.ROOT).replace('-', '_'),
+                        Optional.ofNullable(option.group(2))
+                                .or(() -> Optional.ofNullable(option.group(3)))
+                                .orElse("")));
+        return new EtcdHelp(Map.copyOf(defaults));
+    }
+
+    public Set<String> names() {
+        return defaults.keySet();
+    }
+
+    public boolean knows(String name) {
+        return defaults.containsKey(name) || SPECIAL.containsKey(name);
+    }
+
+    /** What the value must be, if it is something else. */
+    public Optional<String> unmetBy(String name, String value) {
+        String usual = defaults.getOrDefault(name, "");
+        if (SPECIAL.containsKey(name)) {
+            return unless(value.matches(SPECIAL.get(name)), "a value that etcd --help names, such as " + usual);
+        }
+        if (usual.matches("true|false")) {
+            return unless(value.matches(FLAG), "true or false");
+        }
+        if (usual.matches("\\d+")) {
+            return unless(
+                    Sizes.isReadByEtcd(value) && (!value.startsWith("-") || Sizes.isSize(name)),
+                    "a number without a unit, such as " + usual);
+        }
+        return unless(
+                !usual.matches(DURATION) || value.matches(DURATION), "a duration in ms, s, m or h, such as " + usual);
+    }
+
+    /** Whether etcd starts with the two timeouts of these settings. */
+    public boolean allowsTimeouts(Map<String, String> settings) {
+        long heartbeat = number("ETCD_HEARTBEAT_INTERVAL", settings);
+        long election = number("ETCD_ELECTION_TIMEOUT", settings);
+        return heartbeat > 0 && 5 * heartbeat <= election && election <= 50_000;
+    }
+
+    private long number(String name, Map<String, String> settings) {
+        String text = settings.getOrDefault(name, defaults.getOrDefault(name, ""));
+        return text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
+    }
+
+    private static Optional<String> unless(boolean holds, String requirement) {
+        return holds ? Optional.empty() : Optional.of(requirement);
+    }
+}
