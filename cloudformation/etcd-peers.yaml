@@ -366,7 +366,8 @@ Mappings:
   ByArchitecture:
     amd64: { InstanceType: t3.medium }
     arm64: { InstanceType: t4g.medium }
-  Size: # one extra instance while a node is replaced
+  # One extra instance while a node is replaced.
+  Size:
     '1': { WithOneMore: '2' }
     '3': { WithOneMore: '4' }
     '5': { WithOneMore: '6' }
@@ -493,8 +494,8 @@ Resources:
         - PolicyName: etcd-aws
           PolicyDocument:
             Version: '2012-10-17'
+            # The actions that describe cannot be restricted to a resource or a tag.
             Statement:
-              # These actions cannot be restricted to a resource or a tag.
               - Sid: SeeTheGroup
                 Effect: Allow
                 Action: [autoscaling:DescribeAutoScalingInstances, autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances]
@@ -502,7 +503,7 @@ Resources:
               - Sid: SeeTheHooks
                 Effect: Allow
                 Action: autoscaling:DescribeLifecycleHooks
-                Resource: '*' # cannot be restricted to a resource
+                Resource: '*'
               - Sid: CompleteHooks
                 Effect: Allow
                 Action: [autoscaling:CompleteLifecycleAction, autoscaling:RecordLifecycleActionHeartbeat]
@@ -546,10 +547,10 @@ Resources:
             - !Ref AWS::NoValue
           - !If
             - TlsFromSecretsManager
+            # Secrets Manager adds a dash and six characters to the name.
             - Sid: FetchTheAuthority
               Effect: Allow
               Action: secretsmanager:GetSecretValue
-              # Secrets Manager adds a dash and six characters to the name.
               Resource: !Sub 'arn:${AWS::Partition}:secretsmanager:${AWS::Region}:${AWS::AccountId}:secret:${TlsAuthority}-??????'
             - !Ref AWS::NoValue
           - !If
@@ -629,7 +630,8 @@ Resources:
           - Sid: SendMetrics
             Effect: Allow
             Action: cloudwatch:PutMetricData
-            Resource: '*' # cannot be restricted to a resource
+            # This action cannot be restricted to a resource.
+            Resource: '*'
             Condition:
               StringEquals: { 'cloudwatch:namespace': etcd-aws }
   AuditPolicy:
@@ -782,7 +784,8 @@ Resources:
             Action: s3:*
             Resource: [!GetAtt SnapshotBucket.Arn, !Sub '${SnapshotBucket.Arn}/*']
             Condition: { Bool: { 'aws:SecureTransport': 'false' } }
-          - Effect: Deny # even if the role gets more permissions
+          # This holds even if the role gets more permissions.
+          - Effect: Deny
             Principal: '*'
             NotAction: [s3:Get*, s3:List*, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload]
             Resource: [!GetAtt SnapshotBucket.Arn, !Sub '${SnapshotBucket.Arn}/*']
@@ -859,7 +862,8 @@ Resources:
             DeleteOnTermination: true
             Groups: [!Ref PeerSecurityGroup]
         BlockDeviceMappings:
-          - DeviceName: /dev/xvda # the root device of both operating systems
+          # The root device of both operating systems.
+          - DeviceName: /dev/xvda
             Ebs:
               Encrypted: true
               KmsKeyId: !If [HasVolumeKey, !Ref VolumeKmsKeyArn, !Ref 'AWS::NoValue']
@@ -949,15 +953,15 @@ Resources:
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
                   --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${SettingsOption}
+            # The certificates must contain the names that clients connect to. Without a load balancer, health and metrics stay
+            # on the loopback interface.
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
               TlsOption: !If
                 - HasOwnAuthority
                 - !Sub '--tls-authority ''${TlsAuthoritySource}:${TlsAuthority}'''
                 - !If [HasSecrets, !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}', '']
-              # The certificates must contain the names that clients connect to.
               BalancerOption: !If [HasTlsBalancer, !Sub '--tls-name ''${NetworkLoadBalancer.DNSName}''', '']
               NameOption: !If [HasTlsName, !Sub '--tls-name ''${DnsName}''', '']
-              # Without a load balancer, health and metrics stay on the loopback interface.
               HealthOption: !If [HasLoadBalancer, '--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381', '']
               AgentOption: !If [HasSessionManager, --session-manager, '']
               MetricsOption: !If [HasAlarms, '--metrics', '']
@@ -993,7 +997,8 @@ Resources:
       AutoScalingScheduledAction: { IgnoreUnmodifiedGroupSizeProperties: true }
     DependsOn: [InstallPolicy, AuditPolicy, AuditStream, KeptStream, PeersToPeers, PeersFromPeers, ClientsToEtcd, EtcdFromClients]
     Metadata:
-      AlsoDependsOn: # Terminating nodes need these. DependsOn cannot name a resource with a condition.
+      # Terminating nodes need these. DependsOn cannot name a resource with a condition.
+      AlsoDependsOn:
         - !If [HasSnapshots, [!Ref SnapshotPolicy, !Ref BucketPolicy, !Ref CopyPolicy], '']
         - !If [HasRestore, !Ref RestorePolicy, '']
         - !If [HasAlarms, !Ref MetricsPolicy, '']
