@@ -187,6 +187,16 @@ final class Faults {
                         .filter(it -> it.runs() && step.amount() % 2 == 1)
                         .forEach(world::reboot);
             }
+            case LOSE_MAJORITY_SLOWLY -> majorityWithout(machine, machines).forEach(it -> aws.terminate(it, millis));
+            case LOSE_MINORITY ->
+                machines.stream().skip(machines.size() / 2 + 1).forEach(aws::terminate);
+            case FORGET_TERMINATED -> aws.machines().forEach(it -> it.forgotten = it.state == InstanceState.TERMINATED);
+            case CRASH_IN_RECOVERY,
+                    REBOOT_IN_RECOVERY,
+                    TERMINATE_IN_RECOVERY,
+                    RELOAD_IN_RECOVERY,
+                    PAUSE_IN_RECOVERY,
+                    RESTORE_IN_RECOVERY -> world.recoveryFaults.await(step);
             case HANG_MAJORITY -> {
                 majorityWithout(machine, machines).forEach(other -> freeze(other, millis));
                 world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));

@@ -44,7 +44,7 @@ public final class Operator {
 
     /** Follows the runbook after all faults have stopped: finishes an interrupted restore, or restores the latest data on any node. */
     void restoreLostCluster() {
-        if (!world.quiet) {
+        if (!world.quiet || world.comeback.isPending()) {
             return;
         }
         if (isBusy()) {

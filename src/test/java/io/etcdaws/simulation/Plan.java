@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import io.etcdaws.simulation.recovery.RecoveryPlans;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -75,7 +76,13 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         /** The changes are recorded, too. That is slow to simulate. Only such a group gets the faults of the jobs. */
         RECORDING(6),
         /** The group begins with a backup. It is not drawn: see {@link NewGroupSimulationTest}. */
-        RESTORE_FROM(0);
+        RESTORE_FROM(0),
+        /** {@code recovery.automatic} is on. Only {@link RecoveryPlans} draws this and the following. */
+        RECOVERY(0),
+        /** Every other instance has it off nevertheless. */
+        RECOVERY_ON_SOME(0),
+        /** EC2 does not say when an instance was terminated. */
+        EC2_OMITS_TIMES(0);
 
         private final int oneIn;
 
@@ -105,8 +112,11 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         return new Plan(seed + timing, nodes, version, options, steps, quietAt);
     }
 
-    /** The plan that a seed stands for. An even seed has the shipped shape, if the range of nodes allows that. */
+    /** The plan that a seed stands for. An even seed has the shipped shape, if the range of nodes allows that. One in six has automatic recovery. */
     public static Plan of(long seed, int fewest, int most) {
+        if (seed % 6 == 3) {
+            return RecoveryPlans.instead(ofAnyShape(seed, fewest, most));
+        }
         boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
         return shipped
                 ? draw(seed, Math.max(fewest, FEWEST_SHIPPED_NODES), most, true)

@@ -17,6 +17,7 @@ import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.HookModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.aws.StoreModel;
+import io.etcdaws.simulation.checker.AutomaticRecoveries;
 import io.etcdaws.simulation.checker.BeginsWithItsBackupOnce;
 import io.etcdaws.simulation.checker.ChangeInvariants;
 import io.etcdaws.simulation.checker.CommonExcuses;
@@ -30,6 +31,7 @@ import io.etcdaws.simulation.checker.Invariant;
 import io.etcdaws.simulation.checker.JobInvariants;
 import io.etcdaws.simulation.checker.LifecycleInvariants;
 import io.etcdaws.simulation.checker.LossCostsSeconds;
+import io.etcdaws.simulation.checker.LostClusterComesBack;
 import io.etcdaws.simulation.checker.MomentsAreExact;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
@@ -48,6 +50,7 @@ import io.etcdaws.simulation.program.Launcher.PeersFileText;
 import io.etcdaws.simulation.program.Program;
 import io.etcdaws.simulation.program.RealFiles;
 import io.etcdaws.simulation.program.RestoreRun;
+import io.etcdaws.simulation.recovery.RecoveryFaults;
 import io.etcdaws.simulation.time.Fibers;
 import io.etcdaws.simulation.time.VirtualActors;
 import io.etcdaws.simulation.time.VirtualTime;
@@ -110,6 +113,9 @@ public final class Simulation implements EtcdModel.Watcher {
     public final LossCostsSeconds losses = new LossCostsSeconds(this);
     public final WrongSnapshotsAreMarked wrongSnapshots = new WrongSnapshotsAreMarked(this);
     public final BeginsWithItsBackupOnce firstRestores = new BeginsWithItsBackupOnce(this);
+    public final AutomaticRecoveries recoveries = new AutomaticRecoveries(this);
+    public final LostClusterComesBack comeback = new LostClusterComesBack(this);
+    public final RecoveryFaults recoveryFaults = new RecoveryFaults(this);
     public final HandWork handWork = new HandWork(this);
     public final List<InFlight> inFlight = new ArrayList<>();
 
@@ -136,7 +142,7 @@ public final class Simulation implements EtcdModel.Watcher {
                     new LifecycleInvariants(this).all(),
                     new JobInvariants(this).all(),
                     new ProgressInvariants(this).all(),
-                    List.of(losses, disputes, wrongSnapshots, firstRestores))
+                    List.of(losses, disputes, wrongSnapshots, firstRestores, recoveries, comeback))
             .flatMap(List::stream)
             .toList();
     private final @Nullable Consumer<String> transcript;
@@ -248,6 +254,10 @@ public final class Simulation implements EtcdModel.Watcher {
         steadiness.look();
         aws.machines().forEach(diskFaults::watch);
         losses.look();
+        if (plan.has(Option.RECOVERY)) {
+            recoveries.look();
+            comeback.look();
+        }
         operator.restoreLostCluster();
         time.after(1_000, this::everySecond);
     }
@@ -527,7 +537,7 @@ public final class Simulation implements EtcdModel.Watcher {
         round.observation().ifPresent(seen -> each(invariant -> invariant.observed(program, seen)));
     }
 
-    void reboot(SimulatedInstance machine) {
+    public void reboot(SimulatedInstance machine) {
         halt(machine);
         started(machine);
     }
@@ -540,7 +550,7 @@ public final class Simulation implements EtcdModel.Watcher {
     /** Kills all processes on a machine. */
     void halt(SimulatedInstance machine) {
         killPrograms(machine);
-        machine.lockedByRestore = false;
+        machine.lockedByRestore = null;
         Optional.ofNullable(machine.etcd).ifPresent(recent::interrupted);
         Optional.ofNullable(machine.etcd).ifPresent(etcd::kill);
         disturbed();

@@ -207,6 +207,27 @@ public record Step(long at, Kind kind, int who, int amount) {
         /** The group is deleted with its instances and its tag, and created again. Only a group that begins with a backup gets this. */
         REPLACE_GROUP,
 
+        // Only groups with automatic recovery get these.
+
+        /** EC2 terminates most instances, and they are shutting down for that many seconds. */
+        LOSE_MAJORITY_SLOWLY,
+        /** EC2 terminates as many instances as a quorum can spare. */
+        LOSE_MINORITY,
+        /** EC2 forgets the instances that are terminated by now. */
+        FORGET_TERMINATED,
+        /** The program crashes, that many steps after the next automatic restore has made its plan. */
+        CRASH_IN_RECOVERY,
+        /** Its machine reboots at that step. */
+        REBOOT_IN_RECOVERY,
+        /** EC2 terminates its instance at that step. */
+        TERMINATE_IN_RECOVERY,
+        /** It reloads its settings at that step. */
+        RELOAD_IN_RECOVERY,
+        /** It is paused at that step, for up to a minute. */
+        PAUSE_IN_RECOVERY,
+        /** It is paused at that step for a few seconds, and an operator restores the latest data on this machine. */
+        RESTORE_IN_RECOVERY,
+
         // Only kept schedules get these. A seed reaches their situations by rare luck.
 
         /** The machine's voter gets etcd's default peer URL, which leads each machine to itself. */

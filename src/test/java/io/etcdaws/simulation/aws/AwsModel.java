@@ -13,6 +13,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -122,6 +123,18 @@ public final class AwsModel {
         return Optional.empty();
     }
 
+    /** EC2 may forget terminated instances. While it lags, it may also miss existing ones. */
+    public Instance describe(InstanceId id) {
+        SimulatedInstance machine = machines.get(id);
+        if (machine == null) {
+            return Instance.notFound(id);
+        }
+        boolean forgotten =
+                machine.forgotten || (machine.state == InstanceState.TERMINATED && world.plan.has(Option.EC2_FORGETS));
+        boolean missed = world.calls.awsLag > 0 && world.random.nextInt(100) < 5;
+        return forgotten || missed ? Instance.notFound(id) : instance(machine, Optional.empty());
+    }
+
     public boolean isTagged(Predicate<ClusterTag> which) {
         return tag.filter(which).isPresent();
     }
@@ -160,14 +173,20 @@ public final class AwsModel {
 
     /** Terminates an instance through EC2, without waiting at a hook. */
     public void terminate(SimulatedInstance machine) {
+        terminate(machine, 3_000);
+    }
+
+    public void terminate(SimulatedInstance machine, long shuttingDown) {
         if (machine.state.terminal()) {
             return;
         }
         machine.state = InstanceState.SHUTTING_DOWN;
+        machine.endedAt = Optional.of(world.time.instant().truncatedTo(ChronoUnit.SECONDS))
+                .filter(any -> !world.plan.has(Option.EC2_OMITS_TIMES));
         freed.add(machine.address);
         world.ended(machine);
         changed();
-        world.time.after(3_000, () -> {
+        world.time.after(shuttingDown, () -> {
             machine.state = InstanceState.TERMINATED;
             changed();
         });
@@ -315,6 +334,8 @@ public final class AwsModel {
         // A recorder dates the changes by its clock, so there a wrong one is a fault of its own.
         machine.wallAhead = world.plan.has(Option.RECORDING) ? 0 : ahead;
         machine.inGroup = true;
+        machine.recovers =
+                world.plan.has(Option.RECOVERY) && !(world.plan.has(Option.RECOVERY_ON_SOME) && launched % 2 == 0);
         if (world.plan.has(Step.Kind.PAUSE_GROUP)) {
             machine.wallAhead = 0; // A pause ends by that clock, too.
         }
@@ -378,6 +399,6 @@ public final class AwsModel {
     /** An instance as EC2 and Auto Scaling describe it. */
     public static Instance instance(SimulatedInstance machine, Optional<LifecycleState> lifecycle) {
         Optional<Address> address = machine.state.terminal() ? Optional.empty() : Optional.of(machine.address);
-        return new Instance(machine.id, lifecycle, machine.state, address, Set.of(), machine.zone);
+        return new Instance(machine.id, lifecycle, machine.state, address, Set.of(), machine.zone, machine.endedAt);
     }
 }

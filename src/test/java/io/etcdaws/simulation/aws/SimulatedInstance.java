@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.aws;
 
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
@@ -22,6 +23,7 @@ import io.etcdaws.simulation.program.Purpose;
 import io.etcdaws.simulation.program.RestoreRun;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,6 +51,15 @@ public final class SimulatedInstance {
     public Map<Identity, Long> notedEntry = Map.of();
 
     public InstanceState state = InstanceState.PENDING;
+
+    /** When its termination began, if EC2 says so. */
+    Optional<Instant> endedAt = Optional.empty();
+
+    /** Whether EC2 has forgotten it. */
+    public boolean forgotten;
+
+    /** Whether its settings have {@code recovery.automatic = on}. */
+    public boolean recovers;
 
     /** Whether its auto scaling group counts it among its instances. */
     public boolean inGroup;
@@ -79,8 +90,8 @@ public final class SimulatedInstance {
     /** An operator's restore that runs here. */
     public @Nullable RestoreRun restore;
 
-    /** Whether the restore holds the lock. */
-    public boolean lockedByRestore;
+    /** The restore that holds the lock. */
+    public RestorePorts.@Nullable Machine lockedByRestore;
 
     /** The data directory as real files, once a restore has run here. */
     public @Nullable Path files;

@@ -15,6 +15,8 @@ public enum Excuse {
     WRONG_VALUES_RESTORED,
     /** The cluster lost writes, and used their revisions again. See "Going back to a moment". */
     REVISIONS_REUSED,
+    /** The clock that dates the signs of life was wrong, by enough to explain the error of an automatic recovery. See "Going back to a moment". */
+    WRONG_CLOCK_OF_SIGNS,
     /** The store's clock jumped, so a file looked older than it was. See "Going back to a moment". */
     PRUNED_EARLY,
     /** The cluster was lost within an interval of its first snapshot, before the recording began. See "Going back to a moment". */

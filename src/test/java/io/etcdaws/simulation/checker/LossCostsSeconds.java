@@ -194,6 +194,14 @@ public final class LossCostsSeconds extends Invariant {
         kept.forEach(it -> it.entry = restored);
     }
 
+    /** The acknowledged writes that the group has not lost before, and that these values lack. */
+    List<Write> missingIn(Map<String, String> values) {
+        return kept.stream()
+                .map(it -> it.write)
+                .filter(it -> !isBack(it, values))
+                .toList();
+    }
+
     /** No value is written twice, so the values tell which writes the data has. */
     private boolean isBack(Write write, Map<String, String> values) {
         return write.values().keySet().stream()

@@ -14,6 +14,7 @@ import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.aws.GroupSource;
+import io.etcdaws.platform.aws.GroupSource.Instances;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
@@ -101,20 +102,16 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     private Instances find(Set<InstanceId> ids, Set<Address> addresses) {
         Map<InstanceId, Instance> byId = new HashMap<>();
         for (InstanceId id : new TreeSet<>(ids)) {
-            byId.put(id, world.aws.machine(id).map(this::describe).orElseGet(() -> Instance.notFound(id)));
+            byId.put(id, world.aws.describe(id));
         }
         Map<Address, Instance> byAddress = new HashMap<>();
         for (Address address : new TreeSet<>(addresses)) {
-            world.aws.machineAt(address).map(this::describe).ifPresent(found -> byAddress.put(address, found));
+            world.aws
+                    .machineAt(address)
+                    .map(it -> world.aws.describe(it.id))
+                    .ifPresent(found -> byAddress.put(address, found));
         }
         return new Instances(byId, byAddress);
-    }
-
-    /** EC2 may forget terminated instances. While it lags, it may also miss existing ones. */
-    private Instance describe(SimulatedInstance machine) {
-        boolean forgotten = machine.state == InstanceState.TERMINATED && world.plan.has(Option.EC2_FORGETS);
-        boolean missed = world.calls.awsLag > 0 && world.random.nextInt(100) < 5;
-        return forgotten || missed ? Instance.notFound(machine.id) : AwsModel.instance(machine, Optional.empty());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.program;
 
+import io.etcdaws.backup.rules.usage.Contents;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.rules.Damage;
@@ -195,7 +196,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     @Override
     public boolean tryLock() {
         SimulatedInstance machine = program.machine;
-        if (machine.lockedBy == null && !machine.lockedByRestore && program.alive()) {
+        if (machine.lockedBy == null && machine.lockedByRestore == null && program.alive()) {
             machine.lockedBy = program;
         }
         return machine.lockedBy == program;

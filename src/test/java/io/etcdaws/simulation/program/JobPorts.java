@@ -9,6 +9,7 @@ import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.round.Parts;
 import io.etcdaws.membership.round.Reconciler;
+import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Condition;
@@ -48,6 +49,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
+    public static final Duration RECOVER_AFTER = Duration.ofSeconds(20);
 
     private static final Settings DEFAULTS = Settings.load(Defaults.PERIODIC_MODE, Map.of());
     private static final Defaults<Settings> SETTINGS =
@@ -101,6 +103,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                         "snapshots",
                         new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.of(endpoint), Optional.empty()))
                 .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
+                .with("recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
                 .build();
     }
 
@@ -110,9 +113,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                 new MaintenancePort(world, program),
                 new BackupStore(seen -> world.store.portOf(program)),
                 this::drill,
-                () -> {
-                    throw new AssertionError("recovery.automatic is off");
-                },
+                () -> new RecoveryRun(world, program),
                 this,
                 this,
                 this,
@@ -134,6 +135,14 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
 
     public boolean reports(Condition.Kind kind) {
         return conditions.all().stream().anyMatch(it -> it.kind() == kind);
+    }
+
+    public boolean knowsThatItDiffers() {
+        return Optional.ofNullable(program.last)
+                .flatMap(Round::observation)
+                .flatMap(Observation::identity)
+                .filter(jobs.agreement()::differs)
+                .isPresent();
     }
 
     private void conditionsChanged(List<Condition> begun) {

@@ -126,6 +126,7 @@ final class RestoreDisk implements ReplaceableData {
                 List.of(),
                 world.etcd.root(state).then(1, same -> same));
         data.wrongValues = image.wrongValues();
+        world.recoveries.placed(data, machine);
         placing.accept(data);
         return data;
     }

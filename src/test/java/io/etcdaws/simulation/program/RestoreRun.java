@@ -12,10 +12,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Clients;
@@ -38,7 +35,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +56,6 @@ public final class RestoreRun extends SimulatedPorts {
     private long taggedAt;
 
     private @Nullable RestoreDisk disk;
-    private @Nullable Program observer;
 
     private RestoreRun(Simulation world, SimulatedInstance machine, Purpose purpose) {
         super(world, machine);
@@ -264,12 +259,9 @@ public final class RestoreRun extends SimulatedPorts {
 
     private void end(String how) {
         world.note("operator", "the restore on " + machine + " " + how);
-        machine.lockedByRestore = false;
         machine.restore = null;
         world.actors.fibers.kill(process);
-        if (observer != null) {
-            observer.die();
-        }
+        release();
     }
 
     @Override
@@ -289,19 +281,8 @@ public final class RestoreRun extends SimulatedPorts {
     @Override
     public Observation observe() throws CommandFailed {
         lookAround();
-        CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
-        world.time.after(0, () -> {
-            if (!process.killed) {
-                observer = new Program(world, machine, Mode.PLAN, answer::complete);
-            }
-        });
-        Observation seen =
-                Threads.await(answer).orElseThrow(() -> new CommandFailed(ExitCode.AWS, "AWS does not answer"));
-        pass(0);
+        Observation seen = observeAnew(() -> !process.killed);
         lookAround();
-        if (seen.waitsAt(Transition.TERMINATING)) {
-            world.hooks.extend(machine, Transition.TERMINATING);
-        }
         return seen;
     }
 

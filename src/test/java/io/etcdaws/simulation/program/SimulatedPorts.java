@@ -18,16 +18,19 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.AwsModel;
@@ -45,7 +48,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What a restore that runs and one that is only planned have in common: the store, etcd's tools, and the terminal. */
 abstract class SimulatedPorts
@@ -57,6 +63,7 @@ abstract class SimulatedPorts
     final Simulation world;
     final SimulatedInstance machine;
     private final PrintStream terminal = new PrintStream(OutputStream.nullOutputStream());
+    private @Nullable Program observer;
 
     SimulatedPorts(Simulation world, SimulatedInstance machine) {
         this.world = world;
@@ -72,7 +79,7 @@ abstract class SimulatedPorts
         return new Restore(ports(), tool(), target(directory, data), request);
     }
 
-    final EtcdTool tool() {
+    public final EtcdTool tool() {
         return new EtcdTool(Path.of("etcdutl"), command -> {
             pass(0);
             return ToolsModel.etcdutl(command);
@@ -227,16 +234,45 @@ abstract class SimulatedPorts
     @Override
     public boolean tryLock() {
         pass(0);
-        machine.lockedByRestore = machine.lockedBy == null;
-        return machine.lockedByRestore;
+        if (machine.lockedBy == null && machine.lockedByRestore == null) {
+            machine.lockedByRestore = this;
+        }
+        return machine.lockedByRestore == this;
     }
 
     @Override
     public void unlock() {
         pass(0);
-        if (machine.lockedByRestore) {
-            machine.lockedByRestore = false;
+        if (machine.lockedByRestore == this) {
+            machine.lockedByRestore = null;
             world.startEtcdLater(machine);
+        }
+    }
+
+    /** Observes with a program of its own, as the command does. */
+    final Observation observeAnew(BooleanSupplier alive) throws CommandFailed {
+        CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
+        world.time.after(0, () -> {
+            if (alive.getAsBoolean()) {
+                observer = new Program(world, machine, Mode.PLAN, answer::complete);
+            }
+        });
+        Observation seen =
+                Threads.await(answer).orElseThrow(() -> new CommandFailed(ExitCode.AWS, "AWS does not answer"));
+        pass(0);
+        if (seen.waitsAt(Transition.TERMINATING)) {
+            world.hooks.extend(machine, Transition.TERMINATING);
+        }
+        return seen;
+    }
+
+    /** Frees what ends with the process. */
+    final void release() {
+        if (machine.lockedByRestore == this) {
+            machine.lockedByRestore = null;
+        }
+        if (observer != null) {
+            observer.die();
         }
     }
 
@@ -253,17 +289,21 @@ abstract class SimulatedPorts
         if (world.calls.tagRefused) {
             throw new CommandFailed(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
         }
+        sends(tag, seen);
         long there = world.calls.awsLatency();
         world.time.after(there, () -> world.aws.tag(tag.toString()));
         pass(there + world.calls.awsLatency());
     }
 
-    RestorePorts ports() {
+    /** The tag is on its way to AWS. */
+    void sends(ClusterTag tag, Observation seen) {}
+
+    public final RestorePorts ports() {
         return new RestorePorts(this, this, this, this, this);
     }
 
     @Override
-    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) {
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailed {
         pass(5);
         return ids.stream()
                 .collect(Collectors.toMap(

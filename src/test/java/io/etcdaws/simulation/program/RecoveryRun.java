@@ -1,0 +1,122 @@
+package io.etcdaws.simulation.program;
+
+import io.etcdaws.backup.recovery.RestoreAccess;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.os.Threads;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.etcd.DataDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Connects one look of the job of automatic recovery to the models. It runs in the process of periodic mode, and ends with it. */
+final class RecoveryRun extends SimulatedPorts implements RestoreAccess {
+    private final Program program;
+    private @Nullable RestoreDisk disk;
+    private boolean closed;
+
+    /** A restore says nothing before it has a plan. */
+    private boolean planned;
+
+    private long observedAt;
+    private long taggedAt;
+
+    RecoveryRun(Simulation world, Program program) {
+        super(world, program.machine);
+        this.program = program;
+    }
+
+    @Override
+    public Restore.Target target() {
+        try {
+            disk = new RestoreDisk(world, machine, () -> pass(0), this::places);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        taggedAt = world.time.now();
+        return target(disk.directory, disk);
+    }
+
+    private void places(DataDisk data) {
+        world.recoveries.finishes(program, data.cluster);
+        world.each(invariant -> invariant.restores(data.cluster, false, taggedAt));
+        world.moments.placed(data);
+        world.losses.placed(Objects.requireNonNull(data.committed), machine, any -> false, OptionalLong.empty());
+    }
+
+    @Override
+    public void say(String line) {
+        planned = true;
+        super.say("automatic recovery on " + machine.id + ": " + line);
+    }
+
+    @Override
+    SnapshotStore store() {
+        return world.store.portOf(program);
+    }
+
+    @Override
+    void pass(long millis) {
+        boolean struck = planned && program.alive() && world.recoveryFaults.strikes(program);
+        Threads.sleep(Duration.ofMillis(struck ? millis + 1 : millis));
+        if (disk != null) {
+            disk.show();
+        }
+    }
+
+    @Override
+    public Observation observe() throws CommandFailed {
+        observedAt = world.time.now();
+        return observeAnew(() -> program.alive() && !closed);
+    }
+
+    @Override
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailed {
+        pass(world.calls.awsLatency());
+        if (world.calls.awsFails()) {
+            throw new CommandFailed(ExitCode.AWS, "AWS does not answer");
+        }
+        Map<InstanceId, Instance> answer = new TreeMap<>();
+        ids.stream().sorted().forEach(id -> answer.put(id, world.aws.describe(id)));
+        pass(world.calls.awsLatency());
+        return answer;
+    }
+
+    @Override
+    void sends(ClusterTag tag, Observation seen) {
+        if (tag.restore().isPresent()
+                && seen.tag().filter(it -> it.cluster().equals(tag.cluster())).isEmpty()) {
+            taggedAt = world.time.now();
+            // An operator would finish it with this command.
+            machine.unfinished = Optional.of(new Purpose(request(RestoreCall.LATEST, Moment.LATEST, false, false)));
+            world.recoveries.begins(program, tag, observedAt);
+        }
+    }
+
+    /** A killed or cancelled thread gets here, too. */
+    @Override
+    public void close() {
+        closed = true;
+        boolean locked = machine.lockedByRestore == this;
+        release();
+        if (locked) {
+            world.startEtcdLater(machine);
+        }
+    }
+}
