@@ -418,7 +418,7 @@ Resources:
       SecurityGroupEgress:
         # Without a rule, EC2 would add one that allows all outbound traffic.
         - { IpProtocol: icmp, FromPort: -1, ToPort: -1, CidrIp: 127.0.0.1/32, Description: Placeholder rule }
-      Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-client' }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-client' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   PeerSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
@@ -430,7 +430,7 @@ Resources:
           - IsDebian
           - { IpProtocol: tcp, FromPort: 80, ToPort: 80, CidrIp: 0.0.0.0/0, Description: Packages of Debian (signed) }
           - !Ref AWS::NoValue
-      Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-peer' }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-peer' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   ClientsToEtcd:
     Type: AWS::EC2::SecurityGroupEgress
     Properties:
@@ -515,7 +515,7 @@ Resources:
                 Condition:
                   ForAllValues:StringEquals: { 'aws:TagKeys': ['etcd-aws:cluster-id', 'etcd-aws:pause', 'etcd-aws:pause-seen'] }
                   'Null': { 'aws:TagKeys': 'false' }
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   # Permissions for `etcd-aws setup` at the first boot.
   InstallPolicy:
     Type: AWS::IAM::RolePolicy
@@ -684,14 +684,14 @@ Resources:
     Properties:
       Description: !Sub 'Certificate authority of the etcd cluster ${AWS::StackName}. Only members may read it'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   ClientSecret:
     Type: AWS::SecretsManager::Secret
     Condition: HasSecrets
     Properties:
       Description: !Sub 'Client certificate for the etcd cluster ${AWS::StackName}'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
 
   # --- Audit lines, which outlive the instances
   AuditLog:
@@ -699,7 +699,7 @@ Resources:
     Properties:
       LogGroupName: !Sub '/etcd-aws/${AWS::StackName}'
       RetentionInDays: 365
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   AuditStream:
     Type: AWS::Logs::LogStream
     Properties:
@@ -713,7 +713,7 @@ Resources:
     Properties:
       LogGroupName: !Sub ['/etcd-aws/${AWS::StackName}/${Id}', { Id: !Select [2, !Split [/, !Ref 'AWS::StackId']] }]
       RetentionInDays: 365
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   KeptStream:
     Type: AWS::Logs::LogStream
     DeletionPolicy: Retain
@@ -768,7 +768,7 @@ Resources:
                 EncryptionConfiguration: !If [HasCopyKey, { ReplicaKmsKeyID: !Ref CopyKmsKey }, !Ref 'AWS::NoValue']
                 Metrics: { Status: Enabled }
         - !Ref AWS::NoValue
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   BucketPolicy:
     Type: AWS::S3::BucketPolicy
     Condition: HasSnapshots
@@ -803,7 +803,7 @@ Resources:
           - Effect: Allow
             Principal: { Service: [s3.amazonaws.com, batchoperations.s3.amazonaws.com] }
             Action: sts:AssumeRole
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   CopyPolicy:
     Type: AWS::IAM::RolePolicy
     Condition: HasSnapshots
@@ -841,7 +841,7 @@ Resources:
     Properties:
       TagSpecifications:
         - ResourceType: launch-template
-          Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+          Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
       LaunchTemplateData:
         ImageId: !Ref ImageId
         InstanceType: !If
@@ -880,11 +880,11 @@ Resources:
               DeleteOnTermination: !If [DeletesVolumes, true, false]
         TagSpecifications:
           - ResourceType: instance
-            Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+            Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
           - ResourceType: volume
-            Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+            Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
           - ResourceType: network-interface
-            Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+            Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
         # Any change of this text replaces the nodes. So the options that were added later bring their own space.
         # Settings stands in single quotes, with '\'' for each of its own, so that the shell takes any text as text.
         UserData:
@@ -1031,8 +1031,8 @@ Resources:
           HeartbeatTimeout: 300
           DefaultResult: CONTINUE
       Tags:
-        - { Key: Name, Value: !Ref AWS::StackName, PropagateAtLaunch: false }
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName, PropagateAtLaunch: false }
+        - { Key: Name, Value: !Ref 'AWS::StackName', PropagateAtLaunch: false }
+        - { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName', PropagateAtLaunch: false }
 
   # --- Load balancer and name
   LoadBalancerSecurityGroup:
@@ -1046,7 +1046,7 @@ Resources:
       SecurityGroupEgress:
         - { IpProtocol: tcp, FromPort: 2379, ToPort: 2379, DestinationSecurityGroupId: !Ref PeerSecurityGroup, Description: etcd }
         - { IpProtocol: tcp, FromPort: 2381, ToPort: 2381, DestinationSecurityGroupId: !Ref PeerSecurityGroup, Description: Health checks }
-      Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-balancer' }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-balancer' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   ClientsToLoadBalancer:
     Type: AWS::EC2::SecurityGroupEgress
     Condition: HasLoadBalancer
@@ -1087,7 +1087,7 @@ Resources:
       SecurityGroups: [!Ref LoadBalancerSecurityGroup]
       LoadBalancerAttributes:
         - { Key: load_balancing.cross_zone.enabled, Value: 'true' }
-      Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   TargetGroup:
     Type: AWS::ElasticLoadBalancingV2::TargetGroup
     Condition: HasLoadBalancer
@@ -1110,7 +1110,7 @@ Resources:
         - { Key: deregistration_delay.timeout_seconds, Value: '30' }
         # Otherwise long-lived watches would stay connected to a member that may be gone.
         - { Key: deregistration_delay.connection_termination.enabled, Value: 'true' }
-      Tags: [{ Key: Name, Value: !Ref AWS::StackName }, { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   Listener:
     Type: AWS::ElasticLoadBalancingV2::Listener
     Condition: HasLoadBalancer
@@ -1164,7 +1164,7 @@ Resources:
       TreatMissingData: breaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   NoLeaderAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1184,7 +1184,7 @@ Resources:
       TreatMissingData: breaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   NotConvergedAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1204,7 +1204,7 @@ Resources:
       TreatMissingData: breaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   CertificateAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasCertificateAlarm
@@ -1223,7 +1223,7 @@ Resources:
       TreatMissingData: notBreaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   DatabaseAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1242,7 +1242,7 @@ Resources:
       TreatMissingData: notBreaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   DataVolumeAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1259,7 +1259,7 @@ Resources:
       TreatMissingData: notBreaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   BackupAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasBackupAlarm
@@ -1278,7 +1278,7 @@ Resources:
       TreatMissingData: notBreaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   DataDiffersAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1334,7 +1334,7 @@ Resources:
       TreatMissingData: notBreaching
       AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
 
 Outputs:
   ClientSecretArn:
