@@ -22,8 +22,8 @@ BUCKET = r"etcd-aws-123456789012-us-east-1-[0-9a-f]{8}"
 
 
 def copy_sources(target: Path) -> Path:
-    for name in ("scripts", "cloudformation", "docs"):
-        shutil.copytree(ROOT / name, target / name, symlinks=True, ignore=shutil.ignore_patterns("__pycache__"))
+    for name in ("scripts", "cloudformation", "terraform", "docs"):
+        shutil.copytree(ROOT / name, target / name, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", ".terraform", "*.tar.gz"))
     for name in ("README.md", "LICENSE", "NOTICE"):
         shutil.copy(ROOT / name, target)
     return target
