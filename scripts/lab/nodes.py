@@ -141,7 +141,8 @@ class Cloud:
 class Machine:
     """A test machine. Its disk survives a reboot and a power failure."""
 
-    def __init__(self, cloud: Cloud, instance: str, address: str) -> None:
+    def __init__(self, cloud: Cloud, instance: str, address: str, layer: Path | None = None) -> None:
+        """The files in `layer` lie above the cloud's disks."""
         self.cloud, self.instance, self.address = cloud, instance, address
         self.environment: dict[str, str] = {}  # for the commands that a test runs here
         number = address.rsplit(".", 1)[1]
@@ -151,7 +152,8 @@ class Machine:
         for name in ("root", "upper", "work"):
             (self.directory / name).mkdir(parents=True)
         # volatile skips fsync. The host keeps the writes of a machine that loses its power anyway.
-        options = f"lowerdir={cloud.disks},upperdir={self.directory}/upper,workdir={self.directory}/work,volatile"
+        disks = f"{layer}:{cloud.disks}" if layer else cloud.disks
+        options = f"lowerdir={disks},upperdir={self.directory}/upper,workdir={self.directory}/work,volatile"
         run("mount", "-t", "overlay", "overlay", "-o", options, self.root)
         cloud.plug(self.namespace, f"v{number}", f"{address}/24")
         # As on EC2, the metadata service is link-local, and other networks are behind a router. This router does not exist.

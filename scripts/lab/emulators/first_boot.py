@@ -1,4 +1,4 @@
-"""An account in which an instance boots as on EC2: cloud-init reads the user data of etcd-peers.yaml from the metadata, and runs it.
+"""An account in which an instance boots as on EC2: cloud-init reads the user data from the metadata, and runs it.
 
 The user data is not changed. It calls AWS's own host names over HTTPS, which the machine resolves to the emulated AWS.
 """
@@ -31,8 +31,7 @@ from support import SCRIPTS, run, sha256, write
 from test_templates import PSEUDO, Rendering, Template
 
 ACCOUNT, REGION = str(PSEUDO["AWS::AccountId"]), str(PSEUDO["AWS::Region"])
-SERVICES = ("autoscaling", "cloudformation", "ec2", "logs", "monitoring", "secretsmanager", "s3", "bucket.s3", f"{PSEUDO['SnapshotBucket']}.s3")
-HOSTS = [f"{service}.{REGION}.amazonaws.com" for service in SERVICES] + [f"{PSEUDO['SnapshotBucket']}.s3.amazonaws.com"]
+SERVICES = ("autoscaling", "cloudformation", "ec2", "logs", "monitoring", "secretsmanager", "s3")
 CLOUD_CONFIG = """datasource_list: [Ec2]
 datasource: {Ec2: {strict_id: false, metadata_urls: ["http://169.254.169.254"]}}
 network: {config: disabled}
@@ -63,9 +62,15 @@ Provides: bash, /bin/sh, /usr/bin/curl, iproute, openssl, systemd, util-linux
 JAVA_CONTROL = "Package: default-jre-headless\nVersion: 1\nArchitecture: all\nMaintainer: nobody\nDescription: The Java of the distribution\n"
 
 
+def hosts_of(*buckets: str) -> list[str]:
+    """The names of the services, and of these buckets."""
+    regional = [f"{name}.{REGION}.amazonaws.com" for name in (*SERVICES, *(f"{bucket}.s3" for bucket in buckets))]
+    return regional + [f"{bucket}.s3.amazonaws.com" for bucket in buckets]
+
+
 def make_certificate(directory: Path) -> None:
     directory.mkdir()
-    names = ",".join(f"DNS:{host}" for host in HOSTS)
+    names = ",".join(f"DNS:{host}" for host in hosts_of("*"))
     request = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=AWS"]
     run(*request, "-addext", f"subjectAltName={names}", "-keyout", directory / "key.pem", "-out", directory / "certificate.pem")
 
@@ -93,14 +98,21 @@ def bundle_with_java() -> Path:
     return build_once("bundle-with-java", make_bundle)
 
 
-class Account(Cloud):
-    """What a stack of one member has created before it launches its instance."""
+def at_boot(layer: Path, name: str, service: str) -> None:
+    write(layer / f"etc/systemd/system/{name}.service", f"[Unit]\nBefore=cloud-config.service\n[Service]\n{service}\n")
+    write(layer / f"etc/systemd/system/cloud-final.service.d/{name}.conf", f"[Unit]\nWants={name}.service\n")
 
-    def __init__(self, bundle: Path, checksum: str = "", rootfs: str = "") -> None:
-        super().__init__(rootfs or os.environ["DEPLOY_CLOUD_INIT_ROOTFS"], "etcd", 1)
-        self.signals: list[tuple[str, str]] = []
-        self.logged_at_signal: dict[str, list[str]] = {}
-        self.stack = self.create_stack(bundle, checksum or sha256(bundle))
+
+def attach_volume(layer: Path, disk: str) -> None:
+    """Gives the machines with this layer a loop device as their volume."""
+    at_boot(layer, "volume", f"Type=oneshot\nExecStart={' '.join(show_disk(layer, disk))}")
+
+
+class CloudInitAccount(Cloud):
+    """An account with the group etcd, whose machines run cloud-init and reach AWS by its own host names."""
+
+    def __init__(self, size: int, rootfs: str = "") -> None:
+        super().__init__(rootfs or os.environ["DEPLOY_CLOUD_INIT_ROOTFS"], "etcd", size)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(certificate(), certificate().with_name("key.pem"))
         self.offer(self.call, AWS_ADDRESS, 443, tls)
@@ -108,9 +120,46 @@ class Account(Cloud):
         self.layer = self.work / "layer"
         self.disks = f"{self.layer}:{build_once('trusting-java', copy_java)}:{self.rootfs}"
         write(self.layer / "etc/cloud/cloud.cfg.d/99-test.cfg", CLOUD_CONFIG)
-        write(self.layer / "etc/hosts", f"127.0.0.1 localhost\n{AWS_ADDRESS} {' '.join(HOSTS)}\n")
         write(self.layer / "etc/nsswitch.conf", "passwd: files\ngroup: files\nshadow: files\nhosts: files\n")
         write(self.layer / "etc/ssl/certs/ca-certificates.crt", certificate().read_text())
+
+    def resolve(self, *buckets: str) -> None:
+        """Lets new machines find the services and these buckets."""
+        write(self.layer / "etc/hosts", "127.0.0.1 localhost\n" + "".join(f"{AWS_ADDRESS} {host}\n" for host in hosts_of(*buckets)))
+
+    def call(self, request: Request) -> Any:
+        return self.aws.call(request)
+
+    def user_data(self, instance: str) -> str:
+        raise NotImplementedError
+
+    def metadata(self, request: Request) -> Response:
+        """cloud-init names a version. It sends a token only on EC2's hardware, so it needs none here."""
+        version, _, path = request.path.strip("/").partition("/")
+        if version == "latest":
+            return self.aws.metadata(request)
+        (instance,) = (each["id"] for each in self.aws.instances if each["address"] == request.remote_addr)
+        entries = {"meta-data": "instance-id", "meta-data/instance-id": instance, "user-data": self.user_data(instance)}
+        return Response(entries[path]) if path in entries else Response(status=404)
+
+    def logged(self, stream: str) -> dict[str, list[str]]:
+        """The messages of a stream, by log group."""
+        groups = logs_backends[ACCOUNT][REGION].groups
+        return {name: [event.message for event in group.streams[stream].events] for name, group in groups.items() if stream in group.streams}
+
+    def reasons_on_console(self, machine: Machine) -> list[str]:
+        return re.findall(r"(?m)^etcd-aws: setup failed: (.*)$", (machine.directory / "console.log").read_text(errors="replace"))
+
+
+class Account(CloudInitAccount):
+    """What a stack of one member has created before it launches its instance."""
+
+    def __init__(self, bundle: Path, checksum: str = "", rootfs: str = "") -> None:
+        super().__init__(1, rootfs)
+        self.signals: list[tuple[str, str]] = []
+        self.logged_at_signal: dict[str, list[str]] = {}
+        self.stack = self.create_stack(bundle, checksum or sha256(bundle))
+        self.resolve("bucket", str(PSEUDO["SnapshotBucket"]))
 
     def create_stack(self, bundle: Path, checksum: str) -> Rendering:
         s3, logs, secrets = s3_backends[ACCOUNT]["aws"], logs_backends[ACCOUNT][REGION], secretsmanager_backends[ACCOUNT][REGION]
@@ -130,11 +179,6 @@ class Account(Cloud):
             logs.create_log_stream(group["LogGroupName"], "audit")
         return stack
 
-    def logged(self, stream: str) -> dict[str, list[str]]:
-        """The messages of a stream, by log group."""
-        groups = logs_backends[ACCOUNT][REGION].groups
-        return {name: [event.message for event in group.streams[stream].events] for name, group in groups.items() if stream in group.streams}
-
     def snapshots(self) -> list[str]:
         return [key for key in s3_backends[ACCOUNT]["aws"].get_bucket(str(PSEUDO["SnapshotBucket"])).keys if key.endswith(".db.gz")]
 
@@ -149,21 +193,12 @@ class Account(Cloud):
         self.signals.append((form["UniqueId"], form["Status"]))
         return Response(SIGNALLED)
 
-    def metadata(self, request: Request) -> Response:
-        """cloud-init names a version. It sends a token only on EC2's hardware, so it needs none here."""
-        version, _, path = request.path.strip("/").partition("/")
-        if version == "latest":
-            return self.aws.metadata(request)
-        entries = {"meta-data": "instance-id", "meta-data/instance-id": self.aws.instances[0]["id"], "user-data": self.stack.user_data()}
-        return Response(entries[path]) if path in entries else Response(status=404)
-
-    def at_boot(self, name: str, service: str) -> None:
-        write(self.layer / f"etc/systemd/system/{name}.service", f"[Unit]\nBefore=cloud-config.service\n[Service]\n{service}\n")
-        write(self.layer / f"etc/systemd/system/cloud-final.service.d/{name}.conf", f"[Unit]\nWants={name}.service\n")
+    def user_data(self, instance: str) -> str:
+        return self.stack.user_data()
 
     def hold_lock(self, file: str) -> None:
         write(self.layer / "usr/local/bin/hold-lock", HOLD_LOCK, 0o755)
-        self.at_boot("hold-lock", f"ExecStart=/usr/local/bin/hold-lock {file}")
+        at_boot(self.layer, "hold-lock", f"ExecStart=/usr/local/bin/hold-lock {file}")
 
     def use_rpm(self) -> None:
         os.mknod(self.layer / "etc/debian_version", stat.S_IFCHR, 0)  # hides the file in the lower layer
@@ -185,9 +220,6 @@ class Account(Cloud):
 
     def launch(self, disk: str) -> Machine:
         """Boots the instance with this loop device as its volume, and returns when cloud-init has ended."""
-        self.at_boot("volume", f"Type=oneshot\nExecStart={' '.join(show_disk(self.layer, disk))}")
+        attach_volume(self.layer, disk)
         (machine,) = self.boot(*self.aws.instances)
         return machine
-
-    def reasons_on_console(self, machine: Machine) -> list[str]:
-        return re.findall(r"(?m)^etcd-aws: setup failed: (.*)$", (machine.directory / "console.log").read_text(errors="replace"))
