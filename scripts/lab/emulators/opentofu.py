@@ -1,0 +1,145 @@
+"""Runs the real OpenTofu with the real AWS provider on a copy of terraform/. The provider can reach only moto."""
+
+import json
+import os
+import shutil
+from pathlib import Path
+from typing import Any
+from xml.etree import ElementTree
+
+from moto.core.models import DEFAULT_ACCOUNT_ID as ACCOUNT
+from moto.ec2.models import ec2_backends
+from moto.s3.models import s3_backends
+from werkzeug import Client, Request, Response
+
+from server import MOTO, aws_cli_settings, listen, serve, service_of
+from support import ROOT, run, write
+
+OPENTOFU = Path(os.environ["OPENTOFU"])
+REGION = "us-east-1"
+EXAMPLE = "terraform/examples/complete"
+
+
+class ProviderAws:
+    """moto, and what it lacks for the provider. That part follows the API references."""
+
+    def __init__(self) -> None:
+        self.actions: list[str] = []
+        self.refreshes: list[dict[str, str]] = []
+        self.protected_log_groups: set[str] = set()
+        self.server = listen(self.call)
+        self.url = serve(self.server)
+
+    def close(self) -> None:
+        self.server.shutdown()
+
+    def call(self, request: Request) -> Response:
+        body, service = request.get_data(), service_of(request)
+        action = request.form.get("Action") or request.headers.get("X-Amz-Target", "").rpartition(".")[2] or f"{request.method} {request.full_path}"
+        self.actions.append(f"{service}:{action}")
+        if service == "logs":
+            return self.logs(action, json.loads(body), request)
+        if action == "StartInstanceRefresh":
+            self.refreshes.append(request.form.to_dict())
+            result = f"<InstanceRefreshId>{len(self.refreshes)}</InstanceRefreshId>"
+            return Response(f"<StartInstanceRefreshResponse><StartInstanceRefreshResult>{result}</StartInstanceRefreshResult></StartInstanceRefreshResponse>")
+        answer = ask_moto(request)
+        correct_moto(action, request, answer)
+        return answer
+
+    def logs(self, action: str, arguments: dict[str, Any], request: Request) -> Response:
+        """Deletion protection blocks the deletion of a log group until it is turned off."""
+        name = arguments.get("logGroupName") or arguments.get("logGroupIdentifier", "").rpartition(":log-group:")[2]
+        if action == "DeleteLogGroup" and name in self.protected_log_groups:
+            return Response(json.dumps({"__type": "ValidationException", "message": "The log group has deletion protection"}), 400)
+        if arguments.get("deletionProtectionEnabled"):
+            self.protected_log_groups.add(name)
+        elif action == "PutLogGroupDeletionProtection":
+            self.protected_log_groups.discard(name)
+        if action == "PutLogGroupDeletionProtection":
+            return Response("{}")
+        answer = ask_moto(request)
+        if action == "DescribeLogGroups":
+            described = json.loads(answer.data)
+            for group in described["logGroups"]:
+                group["deletionProtectionEnabled"] = group["logGroupName"] in self.protected_log_groups
+            answer.set_data(json.dumps(described))
+        return answer
+
+
+def ask_moto(request: Request) -> Response:
+    headers = {name: value for name, value in request.headers if name != "Transfer-Encoding"}
+    return Client(MOTO).open(request.path, method=request.method, query_string=request.query_string.decode(), headers=headers, data=request.get_data())
+
+
+def correct_moto(action: str, request: Request, answer: Response) -> None:
+    """Stores what a call has created as AWS does. Otherwise each plan would want to change it."""
+    ec2 = ec2_backends[ACCOUNT][REGION]
+    if action == "CreateLaunchTemplate":  # moto adds the template's own tags to those for its instances
+        specifications = ec2.get_launch_template_by_name(request.form["LaunchTemplateName"]).default_version().data["TagSpecifications"]
+        specifications[:] = [each for each in specifications if each["ResourceType"] != "launch-template"]
+    elif description := request.form.get("IpPermissions.1.Groups.1.Description"):  # moto describes only rules for addresses
+        group = ec2.get_security_group_from_id(request.form["GroupId"])
+        assert group
+        for rule in group.ingress_rules + group.egress_rules:
+            if rule.id.encode() in answer.data:
+                rule.ip_range = {"Description": description}
+    elif request.data.startswith(b"<CreateBucketConfiguration"):  # moto drops the tags of a new bucket
+        tags = {tag.findtext("{*}Key", ""): tag.findtext("{*}Value", "") for tag in ElementTree.fromstring(request.data).findall(".//{*}Tag")}
+        s3_backends[ACCOUNT]["aws"].put_bucket_tagging(request.path.strip("/"), tags)
+
+
+class Workspace:
+    """A root module in a copy of the sources. `directory` is relative to their root."""
+
+    def __init__(self, clone: Path, directory: str, aws: ProviderAws) -> None:
+        if not (clone / "terraform").exists():
+            shutil.copytree(ROOT / "terraform", clone / "terraform", ignore=shutil.ignore_patterns(".terraform*", "*.tfstate*", "*.tfvars", "*.tar.gz"))
+            for name in ("cloudformation", "scripts"):
+                (clone / name).symlink_to(ROOT / name)
+        self.directory = clone / directory
+        self.directory.mkdir(exist_ok=True)
+        mirror = f'provider_installation {{\n  filesystem_mirror {{ path = "{OPENTOFU}/plugins" }}\n}}\n'
+        self.environment = aws_cli_settings(aws.url) | {
+            "PATH": f"{OPENTOFU}:{os.environ['PATH']}",
+            "HOME": str(clone),
+            "TF_CLI_CONFIG_FILE": str(write(clone / "tofurc", mirror)),
+            "TF_CLI_ARGS": "-no-color",
+            "CHECKPOINT_DISABLE": "1",
+            "AWS_EC2_METADATA_DISABLED": "true",
+            "AWS_MAX_ATTEMPTS": "2",
+            # Some clients put a prefix before the endpoint's host. So moto is also the proxy for all hosts.
+            "HTTP_PROXY": aws.url,
+            "HTTPS_PROXY": aws.url,
+        }
+
+    def shell(self, commands: str, code: int = 0, text: str = "") -> str:
+        """Runs commands in the module's directory, without the variables of this process."""
+        variables = [f"{name}={value}" for name, value in self.environment.items()]
+        return run("env", "-i", "--chdir", self.directory, *variables, "bash", "-ec", commands, code=code, text=text)
+
+    def planned(self, options: str = "") -> dict[str, list[str]]:
+        """The actions of a new plan, by the address of their resource or output."""
+        self.shell(f"tofu plan -out=plan {options}; tofu show -json plan >plan.json")
+        plan = json.loads((self.directory / "plan.json").read_text())
+        changes = {each["address"]: each["change"] for each in plan["resource_changes"]} | plan.get("output_changes", {})
+        return {address: change["actions"] for address, change in changes.items() if change["actions"] != ["no-op"]}
+
+    def assert_no_changes(self) -> None:
+        self.shell("tofu plan -concise -detailed-exitcode")
+
+    def state(self) -> Any:
+        return json.loads((self.directory / "terraform.tfstate").read_text())
+
+    def instances(self) -> dict[str, list[dict[str, Any]]]:
+        """The instances of each resource in the state, by its address."""
+        managed = [each for each in self.state()["resources"] if each["mode"] == "managed"]
+        return {f"{each.get('module', '')}.{each['type']}.{each['name']}".lstrip("."): each["instances"] for each in managed}
+
+    def resource(self, address: str) -> dict[str, Any]:
+        """The attributes of a resource, as the provider has read them back."""
+        (instance,) = self.instances()[address]
+        return dict(instance["attributes"])
+
+    def output(self, name: str) -> Any:
+        return self.state()["outputs"][name]["value"]

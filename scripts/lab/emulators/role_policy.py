@@ -1,0 +1,70 @@
+"""Judges a request by a role's policy, with its resource and the condition keys that our policies use. moto checks only the action.
+
+The actions and resources follow AWS's Service Authorization Reference.
+"""
+
+import json
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from typing import Any
+
+from moto.core.models import DEFAULT_ACCOUNT_ID as ACCOUNT
+from werkzeug import Request
+
+from emulators.cloudwatch_cbor import decode
+from server import service_of
+
+SCOPE = f"us-east-1:{ACCOUNT}"
+
+
+@dataclass(frozen=True)
+class Access:
+    action: str
+    resource: str = "*"
+    context: dict[str, list[str]] = field(default_factory=dict)
+
+    def is_allowed_by(self, policy: str) -> bool:
+        """For a policy that has only statements with Allow, whose actions and resources are lists."""
+        return any(
+            self.action in statement["Action"]
+            and any(fnmatchcase(self.resource, pattern) for pattern in statement["Resource"])
+            and all(self.meets(operator, *pair) for operator, pairs in statement.get("Condition", {}).items() for pair in pairs.items())
+            for statement in json.loads(policy)["Statement"]
+        )
+
+    def meets(self, operator: str, key: str, wanted: Any) -> bool:
+        values = self.context.get(key, [])
+        if operator == "ForAllValues:StringEquals":
+            return set(values) <= set(wanted)
+        return bool({"StringEquals": values == [wanted], "Null": (not values) == (wanted == "true")}[operator])
+
+
+def access_of(request: Request) -> Access:
+    service, body = service_of(request), request.get_data()
+    if service == "s3":
+        return access_to_s3(request)
+    if service == "monitoring":
+        return Access(f"cloudwatch:{request.path.rpartition('/')[2]}", context={"cloudwatch:namespace": [decode(body)["Namespace"]]})
+    if target := request.headers.get("X-Amz-Target"):
+        arguments = json.loads(body)
+        stream = f"arn:aws:logs:{SCOPE}:log-group:{arguments.get('logGroupName')}:log-stream:{arguments.get('logStreamName')}"
+        return Access(f"{service}:{target.rpartition('.')[2]}", stream if service == "logs" else arguments.get("SecretId", "*"))
+    form = request.form
+    group = form.get("AutoScalingGroupName") or form.get("Tags.member.1.ResourceId")
+    if not group or form["Action"].startswith("Describe"):
+        return Access(f"{service}:{form['Action']}")
+    tag_keys = [value for name, value in form.items() if name.endswith(".Key")]
+    return Access(f"{service}:{form['Action']}", f"arn:aws:autoscaling:{SCOPE}:autoScalingGroup:id:autoScalingGroupName/{group}", {"aws:TagKeys": tag_keys})
+
+
+def access_to_s3(request: Request) -> Access:
+    named, _, _ = f".{request.host}".rpartition(".s3.")
+    bucket, _, key = f"{named[1:]}{request.path}".strip("/").partition("/")
+    if not key:
+        action = "ListBucketVersions" if "versions" in request.args else "GetBucketVersioning" if "versioning" in request.args else "ListBucket"
+        assert request.method in ("GET", "HEAD"), f"{request.method} {request.url} is not known here"
+        return Access(f"s3:{action}", f"arn:aws:s3:::{bucket}")
+    action = {"GET": "GetObject", "HEAD": "GetObject", "PUT": "PutObject", "POST": "PutObject", "DELETE": "DeleteObject"}[request.method]
+    if request.method == "DELETE" and "uploadId" in request.args:
+        action = "AbortMultipartUpload"
+    return Access(f"s3:{action}{'Version' if 'versionId' in request.args else ''}", f"arn:aws:s3:::{bucket}/{key}")

@@ -1,0 +1,148 @@
+"""Applies the Terraform example, and boots its unchanged user data on machines, which may do only what their policies allow."""
+
+import base64
+import contextlib
+import os
+import shutil
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+from moto.s3.models import s3_backends
+from werkzeug import Request, Response
+
+import runbooks
+from emulators.first_boot import (
+    ACCOUNT,
+    CloudInitAccount,
+    attach_volume,
+    bundle_with_java,
+)
+from emulators.machine_image import ETCD_OF_NEW_STACKS, etcd_release
+from emulators.opentofu import EXAMPLE, ProviderAws, Workspace, ask_moto
+from emulators.role_policy import Access, access_of
+from nodes import SUBNET, Machine, new_volume
+from support import ROOT, DirectoryTest, run, wait_until, write
+
+# A value that a shell would expand or split.
+ODD_TEXT = "it's $(touch /root/expanded) a;b"
+SETTINGS = f"""module "etcd" {{
+  settings = {{ ETCD_AWS_CHANGES_RETENTION = "72h", ETCD_SNAPSHOT_COUNT = "1234", ETCD_AWS_PEERS_FILE_ON_CHANGE = "true # {ODD_TEXT}" }}
+}}
+"""
+DENIED = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>not authorized</Message></Error></ErrorResponse>"
+
+
+class AppliedExample(CloudInitAccount):
+    """moto has what OpenTofu has created. The sandbox plays the group, because moto's hooks never wait."""
+
+    def __init__(self, clone: Path, provider_aws: ProviderAws) -> None:
+        super().__init__(3)
+        self.aws.ask("set-hooks true")
+        self.members = list(self.aws.instances)
+        self.client = self.aws.launch(f"outsider {SUBNET}.250")
+        self.allowed: set[str] = set()
+        self.denied: list[Access] = []
+        self.example = Workspace(clone, EXAMPLE, provider_aws)
+
+    def apply(self) -> None:
+        example = self.example
+        shutil.copy(bundle_with_java(), example.directory / "etcd-aws.tar.gz")
+        shutil.copy(etcd_release(ETCD_OF_NEW_STACKS).archive, example.directory / "etcd.tar.gz")
+        write(example.directory / "settings_override.tf", SETTINGS)
+        example.shell("tofu init; tofu apply -auto-approve")
+        self.member_policy = example.resource("module.etcd.aws_iam_role_policy.node")["policy"]
+        self.client_policy = example.resource("aws_iam_role_policy.client")["policy"]
+        self.member_data = base64.b64decode(example.resource("module.etcd.aws_launch_template.members")["user_data"]).decode()
+        self.client_data = example.resource("aws_instance.client")["user_data"]
+        self.backup = example.resource("module.etcd.module.backup.aws_s3_bucket.backup")["bucket"]
+        self.resolve(self.backup, example.resource("aws_s3_bucket.software")["bucket"])
+
+    def user_data(self, instance: str) -> str:
+        return str(self.client_data if instance == self.client["id"] else self.member_data)
+
+    def call(self, request: Request) -> Any:
+        access = access_of(request)
+        if not access.is_allowed_by(self.client_policy if request.remote_addr == self.client["address"] else self.member_policy):
+            self.denied.append(access)
+            return Response(DENIED, 403, {"x-amzn-RequestId": "1"})
+        self.allowed.add(access.action)
+        if access.action == "autoscaling:CreateOrUpdateTags":
+            assert ask_moto(request).status_code == 200  # so that OpenTofu sees the tag
+        return self.aws.call(request)
+
+    def launch_member(self, instance: dict[str, str], disk: str) -> Machine:
+        layer = self.work / f"layer-{instance['id']}"
+        attach_volume(layer, disk)
+        return Machine(self, instance["id"], instance["address"], layer)
+
+    def launch_client(self) -> Machine:
+        layer = self.work / "layer-client"
+        shutil.copytree(os.environ["DEPLOY_HAPROXY"], layer / "srv/haproxy", ignore=shutil.ignore_patterns("unpacked"))
+        write(layer / "etc/apt/sources.list", "deb [trusted=yes] file:/srv/haproxy ./\n")
+        return Machine(self, self.client["id"], self.client["address"], layer)
+
+
+class MachinesTest(DirectoryTest):
+    def test_theExampleBootsAClusterAndAClientUnderTheirPolicies(self) -> None:
+        provider_aws = self.stack.enter_context(contextlib.closing(ProviderAws()))
+        disks = [self.stack.enter_context(new_volume()) for _ in range(4)]
+        account = self.stack.enter_context(contextlib.closing(AppliedExample(self.directory, provider_aws)))
+        try:
+            account.apply()
+            with ThreadPoolExecutor() as at_once:
+                members = list(at_once.map(account.launch_member, account.members, disks))
+            self.assert_cluster_serves(account, members)
+            self.assert_settings_are_unchanged_text(members[0])
+            self.assert_nodes_report(account, members[0])
+            self.assertEqual([], account.denied)
+            self.assertIn("etcd-aws:cluster-id", account.example.shell("aws autoscaling describe-tags"))
+            account.example.assert_no_changes()
+            self.assert_policy_is_enforced(account, members[0])
+            self.assert_failure_outlives_its_instance(account, disks[3])
+        except Exception:
+            print(*account.denied, sep="\n", file=sys.stderr)
+            for machine in account.machines.values():
+                print(*machine.journal("cloud-*", "etcd-aws*").splitlines()[-40:], sep="\n", file=sys.stderr)
+            raise
+
+    def assert_cluster_serves(self, account: AppliedExample, members: list[Machine]) -> None:
+        client = account.launch_client()
+        for machine in (*members, client):
+            self.assertEqual([], account.reasons_on_console(machine))
+            self.assertIn("status: done", machine.try_run("cloud-init", "status"))
+        (put,) = (commands for commands in runbooks.sections(ROOT / "docs/terraform.md")["Try the example"] if "etcdctl" in commands)
+        put = put.removeprefix("sudo ")
+        wait_until(lambda: "OK" in client.try_run("bash", "-ec", put), "the client writes a key")
+        listed = client.run("bash", "-ec", put.replace("put greeting hello", "member list"))
+        self.assertCountEqual([(member.instance, "false") for member in members], [(row.split(", ")[2], row.split(", ")[5]) for row in listed.splitlines()])
+        wait_until(lambda: {account.aws.ask(f"lifecycle {member.instance}") for member in members} == {"InService"}, "the launch hooks are complete")
+        wait_until(lambda: account.aws.ask("tag etcd-aws:cluster-id"), "the tag names the cluster")
+
+    def assert_settings_are_unchanged_text(self, member: Machine) -> None:
+        show = 'systemd-run -qP -p EnvironmentFile=/etc/etcd-aws/"$0".env printenv "$1"'
+        self.assertEqual("1234\n", member.run("sh", "-c", show, "etcd", "ETCD_SNAPSHOT_COUNT"))
+        self.assertEqual(f"true # {ODD_TEXT}\n", member.run("sh", "-c", show, "etcd-aws", "ETCD_AWS_PEERS_FILE_ON_CHANGE"))
+        self.assertFalse((member.root / "root/expanded").exists())
+
+    def assert_nodes_report(self, account: AppliedExample, member: Machine) -> None:
+        prefix = account.example.output("backup_url").removeprefix(f"s3://{account.backup}/")
+        files = s3_backends[ACCOUNT]["aws"].get_bucket(account.backup).keys
+        wait_until(lambda: any(key.startswith(f"{prefix}/") and key.endswith(".db.gz") for key in list(files)), "a snapshot is in the bucket")
+        member.run("systemctl", "start", "etcd-aws-metrics.service")
+        self.assertIn("cloudwatch:PutMetricData", account.allowed)
+        wait_until(lambda: [bool(lines) for lines in account.logged("audit").values()] == [True, True], "both log groups have audit lines")
+
+    def assert_policy_is_enforced(self, account: AppliedExample, member: Machine) -> None:
+        member.try_run("etcd-aws", "snapshot", "list", "--from", f"s3://{account.example.resource('aws_s3_bucket.software')['bucket']}/etcd")
+        self.assertIn("s3:ListBucket", {access.action for access in account.denied})
+
+    def assert_failure_outlives_its_instance(self, account: AppliedExample, disk: str) -> None:
+        for machine in list(account.machines.values()):
+            machine.destroy()
+        run("mkfs.ext4", "-q", "-L", "other", disk)
+        failed = account.launch_member(account.aws.launch(), disk)
+        (reason,) = wait_until(lambda: account.reasons_on_console(failed), "the reason is on the console", seconds=10)
+        self.assertRegex(reason, "^cannot set up the node: .*exactly one blank disk, but found 0")
+        self.assertEqual([[f"etcd-aws: setup failed: {reason}"]] * 2, list(account.logged(f"setup/{failed.instance}").values()))

@@ -1,0 +1,86 @@
+"""Gives the released module, the manual's snippets and wrong values to the real OpenTofu."""
+
+import contextlib
+import json
+import re
+from typing import Any
+
+import yaml
+
+from emulators.opentofu import ProviderAws, Workspace
+from support import ROOT, DirectoryTest, write
+from test_templates import SUM, Loader, load
+
+# What the snippets refer to.
+SURROUNDINGS = f"""variable "bundle_sha256" {{ default = "{SUM}" }}
+variable "etcd_sha256" {{ default = "{SUM}" }}
+resource "aws_vpc" "main" {{ cidr_block = "10.0.0.0/16" }}
+resource "aws_route_table" "private" {{ vpc_id = aws_vpc.main.id }}
+resource "aws_subnet" "private" {{
+  count      = 3
+  vpc_id     = aws_vpc.main.id
+  cidr_block = "10.0.${{count.index}}.0/24"
+}}
+resource "aws_route_table_association" "private" {{
+  count          = 3
+  subnet_id      = aws_subnet.private[count.index].id
+  route_table_id = aws_route_table.private.id
+}}
+"""
+ARCHIVE = {"url": "s3://bucket/a.tar.gz", "sha256": SUM}
+# By a part of the message.
+WRONG: dict[str, dict[str, Any]] = {
+    "name must be at most 29": {"name": "etcd'"},
+    "bundle requires a url": {"bundle": ARCHIVE | {"url": "https://example.com/a.tar.gz"}},
+    "etcd requires a url": {"etcd": ARCHIVE | {"sha256": "abc"}},
+    "cluster_size must be": {"cluster_size": 2},
+    "database_quota_gib must be": {"database_quota_gib": 1.5},
+    "Each setting requires": {"settings": {"ETCD_SNAPSHOT_COUNT": "1\n"}},
+    "are reserved": {"tags": {"etcd-aws:cluster-id": ""}},
+    "architecture must be": {"architecture": "x86_64"},
+    "data_volume requires": {"data_volume": {"iops": 16000}},
+    "restore_from must be": {"restore_from": "s3://bucket/etcd/"},
+    "alarm_email must be": {"alarm_email": "ops"},
+}
+UNFIT: dict[str, dict[str, Any]] = {
+    "t4g.large does not have the architecture amd64": {"instance_type": "t4g.large"},
+    "a member needs 10 GiB of memory": {"database_quota_gib": 8},
+}
+
+
+class ValidateTest(DirectoryTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.root = Workspace(self.directory, "root", self.stack.enter_context(contextlib.closing(ProviderAws())))
+
+    def plan_snippet(self, document: str) -> dict[str, list[str]]:
+        (snippet,) = re.findall(r"(?ms)^```hcl\n(.*?)^```$", (ROOT / document).read_text())
+        write(self.root.directory / "main.tf", SURROUNDINGS + re.sub(r"git::https://.*?\.git/(.*)\?ref=TAG", r"..\1", snippet))
+        self.root.shell("tofu init; tofu validate")
+        return self.root.planned()
+
+    def test_theReleasedModuleIsValidAndPlansTheStackOfTheTemplate(self) -> None:
+        self.assertEqual(["create"], self.plan_snippet("terraform/README.md")["module.etcd.aws_cloudformation_stack.etcd"])
+        (module,) = json.loads((self.root.directory / "plan.json").read_text())["planned_values"]["root_module"]["child_modules"]
+        sent = yaml.load(module["resources"][0]["values"]["template_body"], Loader)
+        self.assertEqual(load("etcd-peers")["Resources"], sent["Resources"])
+
+        # moto cannot create that stack, so a small one stands for the stack that Terraform has forgotten.
+        self.root.shell("""aws cloudformation create-stack --stack-name etcd --template-body '{"Resources": {"Topic": {"Type": "AWS::SNS::Topic"}}}'""")
+        (arguments,) = re.findall(r"`terraform (import .*?)`", (ROOT / "terraform/README.md").read_text())
+        self.root.shell(f"tofu {arguments}")
+        self.assertEqual("etcd", self.root.resource("module.etcd.aws_cloudformation_stack.etcd")["name"])
+
+    def test_theSnippetOfTheManualPlansACluster(self) -> None:
+        self.assertEqual(["create"], self.plan_snippet("docs/terraform.md")["module.etcd.aws_autoscaling_group.members"])
+
+    def test_wrongValuesAreRefusedInThePlan(self) -> None:
+        required = {"source": "../terraform/modules/members", "name": "etcd", "vpc_id": "vpc-1", "subnet_ids": ["subnet-1"], "bundle": ARCHIVE, "etcd": ARCHIVE}
+        for cases in (WRONG, UNFIT):
+            modules = {f"case{number}": required | values for number, values in enumerate(cases.values())}
+            write(self.root.directory / "main.tf.json", json.dumps({"module": modules}, indent=1))
+            said = " ".join(self.root.shell("tofu init; tofu plan", code=1).split())
+            self.assertEqual([], [message for message in cases if message not in said], said)
+
+    def test_allFilesAreFormatted(self) -> None:
+        self.root.shell("tofu fmt -check -diff -recursive ../terraform")
