@@ -18,9 +18,9 @@ variable "name" {
 locals {
   # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, and descriptions, which variables.tf has.
   for_people = "/(?m)^ {0,12}#.*\\n|^Metadata:\\n(?: .*\\n)+|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
-  # It also indents the first four levels by one space instead of two.
-  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?/"
-  template    = replace(replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, ""), local.indentation, "$1$2$3$4")
+  # It also indents the first four levels by one space instead of two, and leaves out the space that begins a flow mapping.
+  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?|(\\{) ([A-Z]\\w+: )/"
+  template    = replace(replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, ""), local.indentation, "$1$2$3$4$5$6")
 
   parameters = {
     ClusterSize              = var.ClusterSize

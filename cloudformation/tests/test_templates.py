@@ -519,7 +519,7 @@ class TemplatesTest(unittest.TestCase):
         (pattern,) = re.findall(r"for_people = (.*)", (ROOT / "terraform/main.tf").read_text())
         sent = re.sub(json.loads(pattern).strip("/"), "", (TEMPLATES / "etcd-peers.yaml").read_text())
         (pattern,) = re.findall(r"indentation = (.*)", (ROOT / "terraform/main.tf").read_text())
-        sent = re.sub(json.loads(pattern).strip("/"), r"\1\2\3\4", sent)
+        sent = re.sub(json.loads(pattern).strip("/"), r"\1\2\3\4\5\6", sent)
         expected = load("etcd-peers")
         del expected["Metadata"]
         for each in (*expected["Parameters"].values(), *expected["Outputs"].values()):
