@@ -12,8 +12,8 @@ from pathlib import Path
 from nodes import Machine, enter
 from support import run, wait_until
 
-# HAProxy closes the connections to a failed member within 3.5 s. A test that expects them to stay waits this long.
-LONGER_THAN_A_VERDICT_SECONDS = 5
+# HAProxy closes the connections to a failed member within 4.5 s. A test that expects them to stay waits this long.
+LONGER_THAN_A_VERDICT_SECONDS = 6
 
 
 def connect(namespace: str, port: int, timeout: float = 10) -> socket.socket:

@@ -72,7 +72,9 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
         if (haproxy.uses(config)) {
             follow(haproxy, members);
         } else {
-            log.warn("restarting HAProxy, because the settings for etcd have changed to {}", config.description());
+            log.warn(
+                    "restarting HAProxy, because its configuration has changed to {}. Clients must reconnect",
+                    config.description());
             haproxy.end();
         }
     }

@@ -5,6 +5,7 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The configuration with which HAProxy starts.
@@ -25,14 +26,18 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
     static final String ADDRESS = "127.0.0.1:2379";
     private static final int SLOTS = 16;
 
+    /** Raise this number if proxies that already run must get a change of the configuration. */
+    private static final int LAYOUT = 2;
+
     /** All that cannot change while HAProxy runs. HAProxy restarts if this text changes, which closes all connections. It has no comma, for which HAProxy would quote it. */
     public String description() {
         return "ports " + clientPort + " and " + httpPort + (tls ? " with TLS" : "")
-                + (hasCertificate ? " and a certificate" : "");
+                + (hasCertificate ? " and a certificate" : "") + " in layout " + LAYOUT;
     }
 
     public String text(List<Destination> destinations) {
-        return String.join("\n", general(), checks(destinations), verdicts(), clients(destinations));
+        return String.join(
+                "\n", general(), checks(destinations), relay(destinations), verdicts(), start(), clients(destinations));
     }
 
     private String general() {
@@ -46,6 +51,10 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   maxconn 8100
                   # If another program has the port, HAProxy must fail instead of sharing it.
                   noreuseport
+                  # The first clients wait for the first checks.
+                  max-spread-checks 10ms
+                  # Has a bit for each slot that has passed the check "alive" since the start. That bit is the id of the slot's servers.
+                  set-var proc.seen_alive int(0)
 
                 defaults
                   mode tcp
@@ -58,32 +67,75 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 """.replace("DESCRIPTION", description()).replace("SOCKET", SOCKET);
     }
 
-    /** The check sends nothing secret, and clients verify the members themselves. etcd 3.4 has no /readyz, and that of 3.5 accepts a learner. */
+    /** The checks send nothing secret, and clients verify the members themselves. */
+    private String security() {
+        return (tls ? " ssl verify none" : "") + (hasCertificate ? " crt " + CERTIFICATE : "");
+    }
+
     private String checks(List<Destination> destinations) {
-        String security = (tls ? " ssl verify none" : "") + (hasCertificate ? " crt " + CERTIFICATE : "");
+        return Stream.of(MemberCheck.values())
+                .map(check -> check.section(security()) + servers(destinations, httpPort, any -> 1))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private String relay(List<Destination> destinations) {
         return """
-                # A member passes if it can read with quorum, and is no learner. No client comes here.
-                backend checks
-                  option tcp-check
-                  timeout check 1s
-                  tcp-check connect default linger
-                  tcp-check send "GET /health?exclude=NOSPACE HTTP/1.1\\r\\nHost: localhost\\r\\n\\r\\n"
-                  tcp-check expect min-recv 12 on-error "it has no quorum or has an alarm" rstring "^HTTP/1.. 200"
-                  tcp-check send "POST /v3/cluster/member/list HTTP/1.1\\r\\nHost: localhost\\r\\nContent-Length: 2\\r\\n\\r\\n{}"
-                  tcp-check expect min-recv 12 on-error "it is a learner" ! string "not supported for learner"
-                  default-server check inter 500ms fall 1 rise 1 SECURITY
-                """.replace(" SECURITY", security) + servers(destinations, httpPort, any -> 1);
+                # Keeps connections to the members for the checks. A check that connects by itself must finish its TLS handshake within
+                # its interval, and so fails on a machine that is only busy.
+                listen relay
+                  mode http
+                  bind abns@etcd-aws-relay
+                  http-reuse always
+                  option abortonclose
+                  retries 0
+                  timeout connect 10s
+                  timeout server 10s
+                  use-server %[req.hdr(slot)] if TRUE
+                  default-server SECURITY
+                """.replace(" SECURITY", security()) + servers(destinations, httpPort, any -> 0);
     }
 
     private static String verdicts() {
         return """
-                # A failed check counts only while another member passes.
+                # A failed check counts only while another member is better. The status 503 closes a member's connections, and 404 only stops new ones.
                 frontend verdicts
                   mode http
                   # An abstract socket has no file that somebody could delete, or that a second HAProxy could replace.
                   bind abns@etcd-aws-verdicts
-                  http-request return status 200 if { nbsrv(checks) eq 0 }
-                """ + forEachSlot("http-request return status 200 if { path /SLOT } { srv_is_up(checks/SLOT) }");
+                  acl one_is_prompt nbsrv(checks) gt 0
+                  acl one_serves var(txn.one_serves) -m found
+                  acl one_was_alive var(proc.seen_alive) -m int gt 0
+                  acl failed var(txn.failed) -m found
+                  acl gets_new_clients req.hdr(x-haproxy-server-state) -m beg UP
+                """
+                + forEachSlot(
+                        "http-request set-var(txn.one_serves) bool(1) if { srv_is_up(alive/SLOT) } { srv_is_up(reads/SLOT) }")
+                + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(alive/SLOT) } one_serves")
+                + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(reads/SLOT) } one_is_prompt")
+                + "  http-request return status 404 if failed gets_new_clients\n"
+                + "  http-request return status 503 if failed\n"
+                + aboutSlot("return status 404", "!{ srv_is_up(checks/SLOT) } one_is_prompt")
+                + aboutSlot("return status 404", "{ var(proc.seen_alive),and(BIT) -m int eq 0 } one_was_alive")
+                + "  http-request return status 200\n";
+    }
+
+    private static String aboutSlot(String action, String condition) {
+        return forEachSlot("http-request " + action + " if { path /SLOT } " + condition);
+    }
+
+    /** Before version 3.1, HAProxy cannot be told that a server is down until its first check. */
+    private static String start() {
+        return """
+                # The timer is up until the first checks have their verdicts. Its own check waits for an answer that never comes.
+                backend start
+                  option tcp-check
+                  timeout check 1500ms
+                  tcp-check connect addr abns@etcd-aws-verdicts port 1
+                  tcp-check expect string never
+                  server timer 0.0.0.0:1 check inter 1500ms downinter 24d
+                  # Without this server, HAProxy would log an alert.
+                  server spare 0.0.0.0:1
+                """;
     }
 
     private String clients(List<Destination> destinations) {
@@ -91,20 +143,25 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 listen clients
                   bind ADDRESS
                   maxconn 8000
+                  # All members count as healthy when HAProxy starts, so the first clients wait.
+                  tcp-request inspect-delay 1500ms
+                  tcp-request content accept if !{ srv_is_up(start/timer) } || WAIT_END
                   balance leastconn
                   option srvtcpka
                   retries 3
                   option redispatch 1
                   option httpchk
                   timeout check 1m
+                  http-check disable-on-404
+                  http-check send-state
                   # HAProxy requires a port, even for a local socket.
                   http-check connect addr abns@etcd-aws-verdicts port 1
                   http-check send meth GET uri-lf /%[srv_name]
                   # A verdict must hold for 2 s, because checks can be 1.5 s apart when all members fail or recover together.
-                  default-server check inter 250ms fall 8 rise 1 on-marked-down shutdown-sessions
+                  default-server check inter 250ms fall 7 rise 1 on-marked-down shutdown-sessions
                   # A member with weight 0 gets new clients only if no other can take them.
                 """.replace("ADDRESS", ADDRESS)
-                + forEachSlot("use-server SLOT if { nbsrv(clients) eq 0 } { srv_is_up(checks/SLOT) }")
+                + forEachSlot("use-server SLOT if { nbsrv(clients) eq 0 } { srv_is_up(alive/SLOT) }")
                 + servers(destinations, clientPort, Destination::weight);
     }
 
@@ -113,11 +170,16 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 + (i < destinations.size()
                         ? destinations.get(i).address().inUrl() + ":" + port + " weight "
                                 + weight.applyAsInt(destinations.get(i))
-                        : "0.0.0.0:" + port + " disabled"));
+                        : "0.0.0.0:" + port + " disabled")
+                + " id " + bit(i));
     }
 
     private static String forEachSlot(String line) {
-        return lines(i -> line.replace("SLOT", slot(i)));
+        return lines(i -> line.replace("SLOT", slot(i)).replace("BIT", bit(i)));
+    }
+
+    private static String bit(int index) {
+        return String.valueOf(1 << index);
     }
 
     private static String slot(int index) {

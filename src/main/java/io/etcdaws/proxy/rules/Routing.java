@@ -50,7 +50,10 @@ public record Routing(String address, List<Route> members, List<Problem> faults)
                     address.host(),
                     slot.connections(),
                     getsNewClients(slot, used),
-                    slot.failure().or(() -> whyReserve(slot, member)).orElse(null)));
+                    slot.failure()
+                            .or(slot::doubt)
+                            .or(() -> whyReserve(slot, member))
+                            .orElse(null)));
         }
         unlisted.forEach(it -> routes.add(new Route(it.name(), it.address().host(), 0, false, NOT_LISTED)));
         List<Problem> faults = new ArrayList<>();
@@ -72,7 +75,7 @@ public record Routing(String address, List<Route> members, List<Problem> faults)
     /** This follows {@link HaproxyConfig}: without another choice, the first member that passes gets all new clients. */
     private static boolean getsNewClients(Slot slot, List<Slot> used) {
         List<Slot> usual =
-                used.stream().filter(it -> !it.closed() && it.weight() > 0).toList();
+                used.stream().filter(it -> !it.shunned() && it.weight() > 0).toList();
         return usual.isEmpty()
                 ? used.stream().filter(it -> it.failure().isEmpty()).limit(1).anyMatch(slot::equals)
                 : usual.contains(slot);

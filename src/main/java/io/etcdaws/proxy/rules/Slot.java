@@ -3,6 +3,7 @@ package io.etcdaws.proxy.rules;
 import io.etcdaws.model.etcd.Address;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,11 +13,18 @@ import java.util.regex.Pattern;
  * A place for one member in a running HAProxy.
  *
  * @param address empty if the slot is free
- * @param closed whether HAProxy has closed the connections to the member, and makes no new ones
- * @param failure why the member has failed its last check
+ * @param shunned whether the checks keep new clients away from the member
+ * @param failure why the member cannot serve clients
+ * @param doubt why the member does not count as prompt
  */
 public record Slot(
-        String name, Optional<Address> address, int weight, boolean closed, Optional<String> failure, int connections) {
+        String name,
+        Optional<Address> address,
+        int weight,
+        boolean shunned,
+        Optional<String> failure,
+        Optional<String> doubt,
+        int connections) {
 
     private static final Pattern COMMA_OUTSIDE_QUOTES = Pattern.compile(",(?=[^\"]*+(?:\"[^\"]*+\"[^\"]*+)*+$)");
 
@@ -28,6 +36,10 @@ public record Slot(
             }
             return cells.get(index);
         }
+
+        boolean isDown() {
+            return get("status").startsWith("DOWN");
+        }
     }
 
     /** Reads the servers that {@code show stat} prints. Other text causes an {@link IllegalArgumentException}. */
@@ -36,13 +48,23 @@ public record Slot(
                 .lines()
                 .map(line -> List.of(COMMA_OUTSIDE_QUOTES.split(line, -1)))
                 .toList();
-        Map<String, Row> checks = new HashMap<>();
-        List<Slot> slots = new ArrayList<>();
+        Map<String, Map<String, Row>> bySlot = new LinkedHashMap<>();
         for (List<String> line : lines) {
             Row row = new Row(lines.get(0), line);
-            Row check = checks.putIfAbsent(row.get("svname"), row);
-            if (check != null) {
-                slots.add(of(row, check));
+            bySlot.computeIfAbsent(row.get("svname"), any -> new HashMap<>()).put(row.get("# pxname"), row);
+        }
+        List<Slot> slots = new ArrayList<>();
+        for (Map<String, Row> byBackend : bySlot.values()) {
+            Row clients = byBackend.get("clients");
+            Row prompt = byBackend.get(MemberCheck.PROMPT.backend());
+            if (clients != null && prompt != null) {
+                // An HAProxy that 0.3.0 has configured makes only one check.
+                slots.add(of(
+                        clients,
+                        prompt,
+                        MemberCheck.VITAL.stream()
+                                .map(it -> byBackend.getOrDefault(it.backend(), prompt))
+                                .toList()));
             }
         }
         if (slots.isEmpty()) {
@@ -51,7 +73,7 @@ public record Slot(
         return List.copyOf(slots);
     }
 
-    private static Slot of(Row clients, Row check) {
+    private static Slot of(Row clients, Row prompt, List<Row> vital) {
         boolean free = clients.get("status").startsWith("MAINT");
         return new Slot(
                 clients.get("svname"),
@@ -59,9 +81,18 @@ public record Slot(
                         ? Optional.empty()
                         : Optional.of(Address.parse(clients.get("addr").replaceFirst(":\\d+$", ""))),
                 Integer.parseInt(clients.get("weight")),
-                clients.get("status").startsWith("DOWN"),
-                check.get("status").startsWith("DOWN") ? Optional.of(whyFailed(check)) : Optional.empty(),
+                clients.isDown() || clients.get("status").startsWith("NOLB"),
+                vital.stream().filter(Row::isDown).findFirst().map(check -> whyFailed(check, prompt)),
+                Optional.of(prompt).filter(Row::isDown).map(Slot::whyFailed),
                 Integer.parseInt(clients.get("scur")));
+    }
+
+    /** Only the prompt check connects by itself, so it knows better why a member does not answer. */
+    private static String whyFailed(Row vital, Row prompt) {
+        String reason = whyFailed(vital);
+        return reason.startsWith("it does not answer") && prompt.get("status").equals("DOWN")
+                ? whyFailed(prompt)
+                : reason;
     }
 
     /** An asterisk means that the next check is under way. */
@@ -71,6 +102,7 @@ public record Slot(
             case "L4TOUT" -> "it cannot be reached";
             case "L6RSP" -> "the TLS handshake fails";
             case "L6TOUT", "L7TOUT" -> "it does not answer in time";
+            case "L7OK" -> "it has only just recovered";
             default -> check.get("last_chk");
         };
     }

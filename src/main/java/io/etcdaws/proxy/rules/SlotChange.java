@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A change of one slot of a running HAProxy. It touches no connection of another slot.
@@ -41,8 +43,8 @@ public record SlotChange(String text, String commands) {
                         + member.reserve()
                                 .map(why -> " gets no new clients, because " + why)
                                 .orElse(" gets clients"),
-                "set server checks/SLOT addr " + member.address(),
-                "set server checks/SLOT state ready",
+                forTheChecks("addr " + member.address()),
+                forTheChecks("state ready"),
                 "set server clients/SLOT addr " + member.address(),
                 "set server clients/SLOT weight " + member.weight(),
                 "set server clients/SLOT state ready");
@@ -52,9 +54,15 @@ public record SlotChange(String text, String commands) {
         return of(
                 slot,
                 address + " is no longer a member, so its connections are closed",
-                "set server checks/SLOT state maint",
+                forTheChecks("state maint"),
                 "set server clients/SLOT state maint",
                 "shutdown sessions server clients/SLOT");
+    }
+
+    private static String forTheChecks(String setting) {
+        return Stream.concat(Stream.of("relay"), Stream.of(MemberCheck.values()).map(MemberCheck::backend))
+                .map(backend -> "set server " + backend + "/SLOT " + setting)
+                .collect(Collectors.joining("; "));
     }
 
     private static SlotChange of(Slot slot, String text, String... commands) {

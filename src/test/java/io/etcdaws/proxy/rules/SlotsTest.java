@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SlotsTest {
+    /** With the only check of 0.3.0. */
     private static final String TABLE = """
             # pxname,svname,scur,status,weight,check_status,last_chk,addr,
             checks,slot1,0,DOWN,1,* L7RSP,"one, two",10.0.0.1:2379,
@@ -20,6 +21,7 @@ class SlotsTest {
             clients,slot3,0,MAINT,1,,,10.0.0.9:2379,
 
             """;
+
     private static final Destination FAILED = new Destination("a", Address.parse("10.0.0.1"), Optional.empty());
     private static final Destination LEAVING = new Destination("b", Address.parse("fd00::2"), Optional.of("it leaves"));
     private static final Destination NEW = new Destination("c", Address.parse("10.0.0.3"), Optional.empty());
@@ -56,6 +58,34 @@ class SlotsTest {
         assertEquals(
                 List.of("HAProxy's list lacks a member"),
                 routing.faults().stream().map(Problem::text).toList());
+    }
+
+    @Test
+    void aSlowMemberIsNoFaultAndGetsNewClientsOnlyIfAllAreSlow() {
+        String table = """
+                # pxname,svname,scur,status,weight,check_status,last_chk,addr,
+                checks,slot1,0,DOWN,1,L7TOUT,,10.0.0.1:2379,
+                checks,slot2,0,DOWN 2/3,1,* L7OK,,10.0.0.3:2379,
+                alive,slot1,0,UP,1,L7OK,,10.0.0.1:2379,
+                alive,slot2,0,UP,1,L7OK,,10.0.0.3:2379,
+                reads,slot1,0,UP,1,L7OK,,10.0.0.1:2379,
+                reads,slot2,0,UP,1,L7OK,,10.0.0.3:2379,
+                start,timer,0,DOWN,1,L7TOUT,,0.0.0.0:1,
+                clients,slot1,5,UP,1,L7OK,,10.0.0.1:2379,
+                clients,slot2,7,UP,1,L7OK,,10.0.0.3:2379,
+                """;
+        Routing allSlow = Routing.of(Slot.parse(table), List.of());
+        Routing oneSlow = Routing.of(Slot.parse(table.replace("DOWN 2/3", "UP").replace("5,UP", "5,NOLB")), List.of());
+
+        assertEquals(List.of(), allSlow.faults());
+        assertEquals(List.of("true it does not answer in time", "true it has only just recovered"), reasons(allSlow));
+        assertEquals(List.of("false it does not answer in time", "true null"), reasons(oneSlow));
+    }
+
+    private static List<String> reasons(Routing routing) {
+        return routing.members().stream()
+                .map(it -> it.getsNewClients() + " " + it.reason())
+                .toList();
     }
 
     @Test
