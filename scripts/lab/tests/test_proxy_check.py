@@ -114,6 +114,18 @@ class CheckTest(DirectoryTest):
                 time.sleep(0.1)
             self.assertEqual(set(others), {attempt.result().member for attempt in attempts})
 
+    def test_itFindsTheSuccessorOfTheOnlyMemberWithoutWaitingForARound(self) -> None:
+        proxy = ProxyProcesses(self.directory, self.stack)
+        proxy.start("ETCD_36", size=1, interval="1h")
+        proxy.await_clients_at(proxy.first)
+        old = proxy.etcdctl("member", "list").split(",")[0]
+        self.assertIn("added", proxy.etcdctl("member", "add", "new", f"--peer-urls=http://{proxy.second}:2380"))
+        proxy.start_etcd(proxy.second, [proxy.first, proxy.second], "--initial-cluster-state=existing", "--strict-reconfig-check=false")
+        wait_until(lambda: "OK" in proxy.etcdctl("put", "greeting", "hello", at=proxy.second), "the successor serves")
+        proxy.etcdctl("member", "remove", old, at=proxy.second)
+        proxy.await_clients_at(proxy.second)
+        self.assertIn("hello", proxy.etcdctl("get", "greeting"))
+
     def test_anHaproxyOfTheLastReleaseRestartsOnceForTheNewChecks(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
         proxy.start("ETCD_36")

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.proxy.rules.Destination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
+import io.etcdaws.proxy.rules.Outage;
 import io.etcdaws.proxy.rules.Routing;
 import io.etcdaws.proxy.rules.Slot;
 import io.etcdaws.proxy.rules.SlotChange;
@@ -40,6 +41,15 @@ public record Haproxy(Path directory) {
             return Slot.parse(ask("show stat -1 4 -1")); // The 4 selects servers.
         } catch (IllegalArgumentException e) {
             throw new IOException("cannot read the state of HAProxy: " + e.getMessage(), e);
+        }
+    }
+
+    /** False if it does not answer. Much cheaper than {@link #slots}. */
+    boolean findsNoMemberAlive() {
+        try {
+            return Outage.isShownBy(ask(Outage.QUESTION));
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -83,7 +83,8 @@ public final class Reconciler {
 
     record VotesChecked(VoteCheck check) implements Command {}
 
-    record DecideSoon() implements Command {}
+    /** The next round follows without a pause. */
+    public record DecideSoon() implements Command {}
 
     private record TimedOut(RunResult result) implements Command {}
 

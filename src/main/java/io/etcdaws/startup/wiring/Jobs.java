@@ -45,6 +45,7 @@ import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.jobs.SharedStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
+import io.etcdaws.proxy.OutageJob;
 import io.etcdaws.proxy.ProxyJob;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,6 +69,9 @@ public final class Jobs implements RoundListener {
         default void quota(OptionalLong bytes) {}
 
         default void agreement(Agreement agreement) {}
+
+        /** A job has found a reason not to wait for the next regular round. */
+        default void roundWanted() {}
     }
 
     /** The collaborators of all jobs, for one configuration. */
@@ -103,7 +107,9 @@ public final class Jobs implements RoundListener {
             new Entry<>("leader", it -> new LeaderJob(it, it.reports())));
 
     /** A proxy runs these instead. */
-    static final List<Entry<Parts, ?>> OF_PROXY = List.of(new Entry<>("proxy", ProxyJob::new));
+    static final List<Entry<Parts, ?>> OF_PROXY = List.of(
+            new Entry<>("proxy", ProxyJob::new),
+            new Entry<>("outage", it -> new OutageJob(it, it.reports()::roundWanted)));
 
     private final List<Entry<Parts, ?>> entries;
     private final SharedStates states = new SharedStates();

@@ -52,6 +52,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -70,6 +71,7 @@ final class PeriodicAssembly implements Jobs.Reports {
 
     private final MonotonicClock clock = SystemMonotonicClock.start();
     private final OpenConditions conditions = new OpenConditions();
+    private final ActorRef<PeriodicMode.Command> mode;
     private final Jobs jobs;
     private final Metrics metrics = new Metrics(clock, Version.read(), conditions);
     private final Liveness liveness = new Liveness(clock, LONGEST_ROUND);
@@ -79,7 +81,12 @@ final class PeriodicAssembly implements Jobs.Reports {
     private final SystemdNotifier systemd;
     private volatile OwnEtcd etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
-    private PeriodicAssembly(Settings settings, Map<String, String> environment, Executor blocking) {
+    private PeriodicAssembly(
+            ActorRef<PeriodicMode.Command> mode,
+            Settings settings,
+            Map<String, String> environment,
+            Executor blocking) {
+        this.mode = mode;
         this.jobs = new Jobs(settings.policy().role() == Role.MEMBER ? Jobs.ALL : Jobs.OF_PROXY);
         this.status = new Status(clock, Version.read(), settings.policy().role(), conditions);
         this.readiness = readiness(settings, blocking);
@@ -94,7 +101,7 @@ final class PeriodicAssembly implements Jobs.Reports {
             CompletableFuture<RunResult> result) {
         return Behaviors.setup(context -> {
             Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-            PeriodicAssembly periodic = new PeriodicAssembly(settings, environment, blocking);
+            PeriodicAssembly periodic = new PeriodicAssembly(context.getSelf(), settings, environment, blocking);
             settings.managementAddress().ifPresent(address -> periodic.serve(context, address, result));
             PeriodicMode.Parts parts = new PeriodicMode.Parts(
                     overrides.file(),
@@ -192,6 +199,11 @@ final class PeriodicAssembly implements Jobs.Reports {
     private void credentialsRead(Credentials credentials) {
         metrics.certificates(credentials.expiries());
         status.certificates(address -> credentials.expiryAt(address.host()));
+    }
+
+    @Override
+    public void roundWanted() {
+        mode.tell(new PeriodicMode.RoundWanted());
     }
 
     @Override

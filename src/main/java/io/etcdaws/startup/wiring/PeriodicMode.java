@@ -46,6 +46,8 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Stop as soon as no change is under way. */
     public record Stop() implements Command {}
 
+    record RoundWanted() implements Command {}
+
     private record Poll(Path file) implements Command {}
 
     private record Seen(Optional<String> content) implements Command {}
@@ -122,6 +124,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                 .onMessage(Reload.class, this::onReload)
                 .onMessage(Loaded.class, this::onLoaded)
                 .onMessage(Refused.class, refused -> refuse(refused.message()))
+                .onMessage(RoundWanted.class, this::onRoundWanted)
                 .onMessage(Stop.class, this::onStop)
                 .onMessage(RunEnded.class, this::onRunEnded)
                 .onMessage(JobsEnded.class, this::onJobsEnded)
@@ -226,6 +229,11 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         }
         settings = loaded;
         run.tell(new Reconciler.Finish());
+    }
+
+    private Behavior<Command> onRoundWanted(RoundWanted wanted) {
+        run.tell(new Reconciler.DecideSoon());
+        return this;
     }
 
     private Behavior<Command> onStop(Stop stop) {

@@ -1,0 +1,65 @@
+package io.etcdaws.proxy;
+
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.proxy.rules.Outage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches HAProxy between the rounds, and asks for a round during an {@link Outage}.
+ *
+ * @param startRound must not block
+ */
+public record OutageJob(JobParts parts, Runnable startRound) implements Job<OutageJob.State> {
+
+    private static final Logger log = LoggerFactory.getLogger(OutageJob.class);
+    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+    public record State(Instant nextLook, Optional<Outage> outage) {}
+
+    @Override
+    public State initial() {
+        return new State(Instant.MIN, Optional.empty());
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return PAUSE;
+    }
+
+    @Override
+    public Optional<Instant> wakeAt(State state) {
+        return Optional.of(state.nextLook());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return parts.settings()
+                .haproxyDirectory()
+                .flatMap(directory -> Work.when(occasion.hasReached(state.nextLook()), DEADLINE, () -> {
+                    Optional<Outage> outage = new Haproxy(directory).findsNoMemberAlive()
+                            ? Optional.of(search(state.outage(), occasion.now()))
+                            : Optional.empty();
+                    State next = new State(parts.clock().instant().plus(PAUSE), outage);
+                    return any -> next;
+                }));
+    }
+
+    private Outage search(Optional<Outage> known, Instant now) {
+        if (known.isEmpty()) {
+            log.warn("no member passes the proxy's check; looking for new members now");
+        }
+        Outage outage = known.orElse(Outage.beginning(now));
+        if (!outage.wantsRound(now)) {
+            return outage;
+        }
+        startRound.run();
+        return outage.afterRound(now, parts.round());
+    }
+}

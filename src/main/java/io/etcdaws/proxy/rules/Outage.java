@@ -1,0 +1,37 @@
+package io.etcdaws.proxy.rules;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * A time in which no member of a proxy's list is alive. The members may have been replaced, so the proxy asks for extra rounds.
+ *
+ * <p>The pauses between them grow with the outage, so that many proxies do not use up the account's calls to AWS.
+ */
+public record Outage(Instant since, Instant nextRound) {
+
+    /** A command for HAProxy's socket. The 2 selects the backend's own row. */
+    public static final String QUESTION = "show stat " + MemberCheck.ALIVE.backend() + " 2 -1";
+
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
+
+    /** HAProxy calls a backend down if none of its servers is up. */
+    public static boolean isShownBy(String answer) {
+        return answer.contains(",DOWN,");
+    }
+
+    /** The first extra round is due at once. */
+    public static Outage beginning(Instant now) {
+        return new Outage(now, now);
+    }
+
+    public boolean wantsRound(Instant now) {
+        return !now.isBefore(nextRound);
+    }
+
+    /** The extra rounds end when their pause reaches the interval of the regular ones. */
+    public Outage afterRound(Instant now, Duration interval) {
+        Duration pause = SHORTEST_PAUSE.plus(Duration.between(since, now).dividedBy(4));
+        return new Outage(since, pause.compareTo(interval) < 0 ? now.plus(pause) : Instant.MAX);
+    }
+}

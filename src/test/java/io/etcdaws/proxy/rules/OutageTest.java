@@ -1,0 +1,26 @@
+package io.etcdaws.proxy.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OutageTest {
+    @Test
+    void theExtraRoundsBeginAtOnceBecomeRareAndEnd() {
+        Outage outage = Outage.beginning(Instant.EPOCH);
+        List<Integer> rounds = new ArrayList<>();
+        for (int second = 0; second < 3600; second++) {
+            Instant now = Instant.ofEpochSecond(second);
+            if (outage.wantsRound(now)) {
+                rounds.add(second);
+                outage = outage.afterRound(now, Duration.ofSeconds(30));
+            }
+        }
+
+        assertEquals(List.of(0, 1, 3, 5, 8, 11, 15, 20, 26, 34, 44, 56, 71, 90, 114, 144), rounds);
+    }
+}
