@@ -12,7 +12,7 @@ from emulators.proxy_clients import (
 )
 from emulators.proxy_load import Load
 from emulators.proxy_processes import NAMESPACE, WEAK, ProxyProcesses
-from support import ROOT, DirectoryTest, run, wait_until, write
+from support import LAUNCHER, ROOT, DirectoryTest, run, running, wait_until, write
 
 
 class CheckTest(DirectoryTest):
@@ -125,6 +125,17 @@ class CheckTest(DirectoryTest):
         proxy.etcdctl("member", "remove", old, at=proxy.second)
         proxy.await_clients_at(proxy.second)
         self.assertIn("hello", proxy.etcdctl("get", "greeting"))
+
+    def test_statusShowsTheTableWhileAwsDropsPackets(self) -> None:
+        proxy = ProxyProcesses(self.directory, self.stack)
+        proxy.start("ETCD_36")
+        patient = proxy.settings | {"ETCD_AWS_AWS_CALL_TIMEOUT": "1h", "ETCD_AWS_ONCE_TIMEOUT": "1h"}
+        with dropping(NAMESPACE, f"INPUT -p tcp --dport {proxy.aws.url.rpartition(':')[2]}"):
+            for form in ("text", "json"):
+                shown = self.directory / form
+                with shown.open("w") as output, running(LAUNCHER, "status", "--output", form, output=output, **patient):
+                    wait_until(lambda shown=shown: "Still waiting for AWS" in shown.read_text(), shown.read_text)
+                self.assertRegex(shown.read_text(), rf"{proxy.third} +0 +yes")
 
     def test_anHaproxyOfTheLastReleaseRestartsOnceForTheNewChecks(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)

@@ -13,12 +13,14 @@ import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.cli.Query;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.proxy.Haproxy;
 import io.etcdaws.proxy.rules.Destination;
 import io.etcdaws.proxy.rules.Routing;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,9 +55,21 @@ public final class StatusCommand implements Query {
         Settings settings = session.settingsFor(group);
         Optional<Haproxy> haproxy =
                 settings.haproxyDirectory().filter(any -> group.isEmpty()).map(Haproxy::new);
+        Terminal terminal = session.terminal();
+        PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
+        Optional<EarlyRouting> early = haproxy.map(it -> new EarlyRouting(it, out));
+        try {
+            return report(session, group.isPresent(), haproxy);
+        } finally {
+            early.ifPresent(EarlyRouting::end);
+        }
+    }
+
+    private static Report report(Session session, boolean fromOutside, Optional<Haproxy> haproxy)
+            throws CommandFailed, CredentialsException {
         Observation seen;
         try {
-            seen = observe(ClusterAccess.of(session), group.isPresent());
+            seen = observe(ClusterAccess.of(session), fromOutside);
         } catch (CommandFailed e) {
             // Clients do not depend on AWS.
             Routing routing = haproxy.orElseThrow(() -> e).routing(List.of());
@@ -69,7 +83,7 @@ public final class StatusCommand implements Query {
             session.terminal().results().flush();
         }
         HealthCollector.Health health =
-                HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, group.isPresent());
+                HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
         return new StatusReport(
                         health.seen(),
                         health.policy(),
