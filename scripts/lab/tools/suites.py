@@ -88,6 +88,7 @@ ALL = [
     java("snapshots", "backup", "BackupAnywhereIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),
     java("undo", "backup", "UndoIT"),
     java("kubernetes", "backup", "KubernetesIT NamespaceIT", Tools.DEPLOY),
+    java("kubernetes-evidence", "backup", "NamespaceEvidenceIT", Tools.DEPLOY),
     java("upgrades", "maintenance membership", "DiskSpaceIT MixedReleasesIT UpgradeIT"),
     java("status", "health node", "AdviceIT DoctorIT StatusIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
     java("first-hour", "sandbox", "FirstHourIT SandboxIT"),

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.backup.namespace.ObjectDecoder;
 import io.etcdaws.backup.rules.deletion.Deletion;
 import io.etcdaws.backup.rules.deletion.Deletions;
-import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.deletion.Stamp;
 import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.undo.Escapes;
 import io.etcdaws.backup.rules.undo.HistoryEntry;
@@ -63,13 +63,11 @@ final class HistoryReport implements History.Listener {
         if (!deletions.follows(key)) {
             return;
         }
+        Stamp stamp = new Stamp(change.revision(), at);
         if (change.isDeletion()) {
-            deletions.deleted(change.revision(), at, key);
+            deletions.deleted(stamp, key);
         } else {
-            KubeObject.Life life = change.lease() != 0
-                    ? KubeObject.Life.EXPIRING
-                    : ObjectDecoder.decode(change).map(KubeObject::life).orElse(KubeObject.Life.ACTIVE);
-            deletions.written(change.revision(), key, change.version() == 1, life);
+            deletions.written(stamp, key, change.version() == 1, change.lease() != 0, ObjectDecoder.decode(change));
         }
     }
 

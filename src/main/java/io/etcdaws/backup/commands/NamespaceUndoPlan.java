@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.namespace.NamespaceUndo;
 import io.etcdaws.backup.namespace.PastNamespace;
+import io.etcdaws.backup.rules.namespace.CollectorState;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
@@ -67,7 +68,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                             + past.revision() + ":");
             list(changed, lines);
         }
-        plan.warnings().forEach(it -> lines.add("Warning: " + it));
+        difference.warnings().forEach(it -> lines.add("Warning: " + it));
 
         JsonObject json = new JsonObject();
         json.addProperty("namespace", past.namespace().name());
@@ -77,7 +78,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         json.add("staysAway", Json.tree(omitted));
         json.addProperty("existing", plan.existing().size());
         json.add("notReverted", Json.tree(forJson(difference.changed())));
-        json.add("warnings", Json.tree(plan.warnings()));
+        json.add("warnings", Json.tree(difference.warnings()));
         return Report.of(lines, json);
     }
 
@@ -151,7 +152,8 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 UndoReport.problemOf(why).after("stopped before the end: ").then(Fix.of("go on", again())));
     }
 
-    private Report result(SortedMap<Setback, List<KubeObject>> lost) {
+    private Report result(NamespaceUndo.Result result) {
+        SortedMap<Setback, List<KubeObject>> lost = result.lost();
         NamespacePlan plan = difference.plan();
         JsonObject json = describe().json().getAsJsonObject();
         List<ObjectKey> keys = lost.values().stream()
@@ -159,6 +161,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 .map(KubeObject::key)
                 .toList();
         json.add("didNotStay", Json.tree(forJson(keys)));
+        json.addProperty("garbageCollector", Describe.name(result.collector()));
         List<String> lines = new ArrayList<>();
         if (!lost.isEmpty()) {
             lost.forEach((setback, objects) -> {
@@ -172,18 +175,22 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                                     objects(keys) + " did not stay",
                                     lost.firstKey().fix(again())));
         }
-        lines.add("Brought back " + objects(plan.missing()) + ". All have stayed."
+        Optional<Problem> doubt = result.collector().doubt(again());
+        lines.add("Brought back " + objects(plan.missing()) + "." + (doubt.isEmpty() ? " All have stayed." : "")
+                + (result.collector() == CollectorState.STOPPED
+                        ? " kube-controller-manager is stopped, so start it now."
+                        : "")
                 + (difference.changed().isEmpty()
                         ? ""
                         : " Did not revert "
                                 + Describe.count(difference.changed().size(), "changed object") + "."));
-        plan.warnings().forEach(it -> lines.add("Warning: " + it));
+        difference.warnings().forEach(it -> lines.add("Warning: " + it));
         List<NamespacePlan.Omission> needed = plan.omissions().stream()
                 .filter(it -> it.obstacle().needsOperator())
                 .toList();
         Report report = Report.of(lines, json);
         return needed.isEmpty()
-                ? report
+                ? doubt.map(it -> report.failing(ExitCode.REFUSED, it)).orElse(report)
                 : report.failing(
                         ExitCode.REFUSED,
                         new Problem(

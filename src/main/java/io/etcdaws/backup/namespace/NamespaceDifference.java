@@ -1,11 +1,11 @@
 package io.etcdaws.backup.namespace;
 
-import io.etcdaws.backup.rules.namespace.CollectorBacklog;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
 import io.etcdaws.backup.rules.namespace.NamespaceRefusal;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
+import io.etcdaws.backup.undo.ChangeLog;
 import io.etcdaws.backup.undo.Past;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -14,7 +14,6 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,15 +21,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * How a namespace differs from what it was.
  *
  * @param changed the objects that exist with another value
- * @param collectorIdleAt see {@link CollectorBacklog}
+ * @param warnings what the operator must know about the revision and the volumes
  */
 public record NamespaceDifference(
-        PastNamespace past, NamespacePlan plan, List<ObjectKey> changed, Instant collectorIdleAt) {
+        PastNamespace past, NamespacePlan plan, List<ObjectKey> changed, List<String> warnings) {
+    private record Chosen(PastNamespace past, List<String> warnings) {}
+
     /** Changes nothing. Without a revision, it takes the one before the last deletion began. */
     public static NamespaceDifference find(Namespace namespace, Optional<Long> revision, Past.Reader sources)
             throws IOException, CommandFailed {
@@ -38,13 +40,10 @@ public record NamespaceDifference(
         if (refusal.isPresent()) {
             throw new CommandFailed(ExitCode.REFUSED, refusal.get());
         }
-        PastNamespace past = revision.isPresent()
-                ? new PastNamespace(namespace, revision.get(), sources)
-                : beforeDeletion(namespace, sources);
-        past.requirePossible(readOwn(namespace, sources.etcd()));
-        Instant idleAt =
-                CollectorBacklog.end(past.objects(), new DeletionSearch(namespace, sources).recentRemovals(past));
-        NamespaceDifference difference = compare(past, idleAt, sources.etcd());
+        Chosen chosen =
+                revision.isPresent() ? at(revision.get(), namespace, sources) : beforeDeletion(namespace, sources);
+        chosen.past.requirePossible(readOwn(namespace, sources.etcd()));
+        NamespaceDifference difference = compare(chosen.past, chosen.warnings, sources.etcd());
         for (NamespacePlan.Omission omission : difference.plan.omissions()) {
             if (omission.key().equals(namespace.own())) {
                 throw new CommandFailed(
@@ -62,26 +61,41 @@ public record NamespaceDifference(
         return found.stream().findAny().flatMap(ObjectDecoder::decode);
     }
 
-    private static PastNamespace beforeDeletion(Namespace namespace, Past.Reader sources)
+    private static Chosen at(long revision, Namespace namespace, Past.Reader sources)
             throws IOException, CommandFailed {
+        PastNamespace past = new PastNamespace(namespace, revision, sources);
+        BeginningSearch.Found found =
+                new BeginningSearch(namespace, sources).find(revision, revision + ChangeLog.MOST_REVISIONS_FROM_ETCD);
+        return new Chosen(past, found.warnings(namespace, revision));
+    }
+
+    private static Chosen beforeDeletion(Namespace namespace, Past.Reader sources) throws IOException, CommandFailed {
         DeletionSearch.Found deletion = new DeletionSearch(namespace, sources).find();
         PastNamespace past = new PastNamespace(namespace, deletion.firstStep() - 1, sources);
         // A long deletion can begin before the changes that were searched.
         while (past.own().filter(KubeObject::isTerminating).isPresent()) {
             past = new PastNamespace(namespace, past.own().orElseThrow().revision() - 1, sources);
         }
+        BeginningSearch.Found found =
+                new BeginningSearch(namespace, sources).find(past.revision(), past.revision() + 1);
+        long revision = found.beginning().map(it -> it.first().revision() - 1).orElse(past.revision());
         if (deletion.laterGap().isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    "a deletion of " + namespace + " began after revision " + past.revision()
+                    "a deletion of " + namespace + " began after revision " + revision
                             + ", but it may not be the last one ("
                             + deletion.laterGap().get() + ")",
-                    Fix.of("to undo this one, run", namespace.undoCommand(past.revision())));
+                    Fix.of("to undo this one, run", namespace.undoCommand(revision)));
         }
-        return past;
+        List<String> warnings = new ArrayList<>(found.warnings(namespace, revision));
+        found.gap()
+                .ifPresent(gap -> warnings.add("objects that were deleted just before revision " + revision
+                        + " would stay away (" + gap + ")."));
+        return new Chosen(
+                revision == past.revision() ? past : new PastNamespace(namespace, revision, sources), warnings);
     }
 
-    private static NamespaceDifference compare(PastNamespace past, Instant collectorIdleAt, KeySpace etcd)
+    private static NamespaceDifference compare(PastNamespace past, List<String> warnings, KeySpace etcd)
             throws IOException {
         Map<ObjectKey, KubeObject> now = new HashMap<>();
         Set<ObjectKey> same = new HashSet<>();
@@ -103,6 +117,6 @@ public record NamespaceDifference(
                         .map(KubeObject::key)
                         .filter(it -> !same.contains(it))
                         .toList(),
-                collectorIdleAt);
+                Stream.concat(plan.warnings().stream(), warnings.stream()).toList());
     }
 }

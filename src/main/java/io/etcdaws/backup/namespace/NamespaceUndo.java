@@ -1,5 +1,6 @@
 package io.etcdaws.backup.namespace;
 
+import io.etcdaws.backup.rules.namespace.CollectorState;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
@@ -9,12 +10,11 @@ import io.etcdaws.backup.undo.Past;
 import io.etcdaws.backup.undo.Undo;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.Watch;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -38,26 +38,36 @@ public final class NamespaceUndo {
 
     private final PastNamespace past;
     private final NamespacePlan plan;
-    private final Instant collectorIdleAt;
+    private final CollectorProbe probe;
     private final KeySpace etcd;
     private final Consumer<String> progress;
     private final Consumer<Duration> sleep;
     private final Undo undo;
+    private CollectorState collector = CollectorState.IRRELEVANT;
+
+    /**
+     * How an undo has ended.
+     *
+     * @param lost the objects that have not stayed, by cause
+     * @param collector what was known about the garbage collector at the last check
+     */
+    public record Result(SortedMap<Setback, List<KubeObject>> lost, CollectorState collector) {}
 
     public NamespaceUndo(
             NamespaceDifference difference, KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
         this.past = difference.past();
         this.plan = difference.plan();
-        this.collectorIdleAt = difference.collectorIdleAt();
+        this.probe = new CollectorProbe(etcd, progress, sleep);
         this.etcd = etcd;
         this.progress = progress;
         this.sleep = sleep;
         this.undo = Undo.listingAllSkipped(etcd, progress);
     }
 
-    /** Returns the objects that have not stayed, by cause. */
-    public SortedMap<Setback, List<KubeObject>> apply() throws IOException, CommandFailed {
-        awaitGarbageCollector();
+    public Result apply() throws IOException, CommandFailed {
+        if (!plan.missing().isEmpty()) {
+            awaitGarbageCollector();
+        }
         List<KubeObject> last = WriteOrder.fromNamespace(plan.missing());
         List<KubeObject> first = without(plan.missing(), last);
         write(first);
@@ -70,7 +80,8 @@ public final class NamespaceUndo {
                     Stream.concat(plan.existing().stream(), first.stream()).toList());
         }
         progress.accept("checking that the objects stay");
-        return keep(plan.expected());
+        SortedMap<Setback, List<KubeObject>> lost = keep(plan.expected());
+        return new Result(lost, collector);
     }
 
     private static List<KubeObject> without(List<KubeObject> objects, List<KubeObject> others) {
@@ -97,13 +108,18 @@ public final class NamespaceUndo {
         return lost;
     }
 
-    private void awaitGarbageCollector() {
-        Duration left =
-                Duration.between(Instant.now(), collectorIdleAt).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
-        if (left.toSeconds() > 0 && !plan.missing().isEmpty()) {
-            progress.accept("waiting " + Describe.duration(left)
-                    + ", because the garbage collector may still be busy with the deletion");
-            sleep.accept(left);
+    /** A collector that is still busy would delete what is written next. One that does not answer may be stopped for this undo. */
+    private void awaitGarbageCollector() throws IOException, CommandFailed {
+        if (CollectorState.mattersFor(plan.expected())) {
+            collector = probe.await();
+        }
+        if (collector == CollectorState.BUSY) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    collector
+                            .doubt(past.namespace().undoCommand(past.revision()))
+                            .orElseThrow()
+                            .after(undo.written() == 0 ? "nothing was brought back: " : "stopped before the end: "));
         }
     }
 
@@ -134,13 +150,16 @@ public final class NamespaceUndo {
         rewrites.flush();
     }
 
-    /** Returns the objects that are lost, once their number has stopped growing. */
-    private SortedMap<Setback, List<KubeObject>> watch(List<KubeObject> objects) throws IOException {
+    /** Returns the objects that are lost, once the garbage collector has judged them and their number has stopped growing. */
+    private SortedMap<Setback, List<KubeObject>> watch(List<KubeObject> objects) throws IOException, CommandFailed {
         SortedMap<Setback, List<KubeObject>> lost = new TreeMap<>();
         int before;
         do {
             before = count(lost);
+            // Other controllers give no sign of their progress, and the collector must see the objects before the
+            // probe.
             sleep.accept(WATCH);
+            awaitGarbageCollector();
             lost = findLost(objects);
         } while (count(lost) > before);
         return lost;

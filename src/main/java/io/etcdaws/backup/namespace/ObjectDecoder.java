@@ -1,10 +1,14 @@
 package io.etcdaws.backup.namespace;
 
+import io.etcdaws.backup.rules.deletion.ObjectChange;
+import io.etcdaws.backup.rules.deletion.Stamp;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +24,23 @@ public final class ObjectDecoder {
         return keyOf(change)
                 .filter(any -> !change.isDeletion())
                 .map(key -> decode(key, change.revision(), change.lease() != 0, change.value()));
+    }
+
+    /** Empty for a key that is not of Kubernetes. */
+    static Optional<ObjectChange> changeOf(KeyChange change, Optional<Instant> at) {
+        return keyOf(change)
+                .map(key ->
+                        new ObjectChange(new Stamp(change.revision(), at), key, decode(change), change.version() == 1));
+    }
+
+    /** How long a lease of Kubernetes lasts after a renewal; empty if the value does not say. */
+    static Optional<Duration> durationOfLease(ByteString value) {
+        try {
+            String seconds = Fields.of(value, Set.of("spec")).get(2, "spec").text(2, "leaseDurationSeconds");
+            return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
+        } catch (IOException | NumberFormatException e) {
+            return Optional.empty();
+        }
     }
 
     static Optional<ObjectKey> keyOf(KeyChange change) {

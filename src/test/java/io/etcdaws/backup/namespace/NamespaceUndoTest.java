@@ -4,25 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.namespace.CollectorBacklog;
-import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.CollectorState;
 import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
-import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.namespace.Obstacle;
 import io.etcdaws.backup.undo.FakeKeys;
 import io.etcdaws.backup.undo.Past;
 import io.etcdaws.backup.undo.Scratch;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamespaceUndoTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final String OWN = "namespaces/shop";
+    private static final String OWNED = "configmaps/shop/owned";
+    private static final String LEASE = "leases/kube-system/apiserver";
     private static final String MARK = ",'deletionTimestamp':'now'";
     private static final String NEW_OBJECT = "{\"metadata\":{\"uid\":\"new\"}}";
 
@@ -45,6 +45,7 @@ class NamespaceUndoTest {
 
     NamespaceUndoTest(@TempDir Path directory) throws IOException {
         scratch = new Scratch(directory);
+        put(LEASE, "", "");
         put(OWN, "", "");
     }
 
@@ -77,16 +78,32 @@ class NamespaceUndoTest {
     }
 
     private NamespaceDifference find() throws IOException, CommandFailed {
+        return find(Optional.empty());
+    }
+
+    private NamespaceDifference find(Optional<Long> revision) throws IOException, CommandFailed {
         return NamespaceDifference.find(
-                SHOP, Optional.empty(), new Past.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
+                SHOP, revision, new Past.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
+    }
+
+    /** The garbage collector deletes the probes whose role begins like this. */
+    private void answer(String role) {
+        etcd.values().keySet().stream()
+                .filter(it -> it.contains("/etcd-aws-" + role))
+                .forEach(etcd::delete);
     }
 
     /** Returns the objects that did not stay, each with its cause. */
     private List<String> undo(Runnable controllers) throws IOException, CommandFailed {
-        return new NamespaceUndo(find(), etcd, line -> {}, time -> controllers.run())
-                .apply().entrySet().stream()
-                        .flatMap(lost -> lost.getValue().stream().map(it -> it.key() + " " + lost.getKey()))
-                        .toList();
+        return undoWhile(() -> {
+                    answer("");
+                    controllers.run();
+                })
+                .lost()
+                .entrySet()
+                .stream()
+                .flatMap(lost -> lost.getValue().stream().map(it -> it.key() + " " + lost.getKey()))
+                .toList();
     }
 
     @Test
@@ -107,6 +124,7 @@ class NamespaceUndoTest {
                 etcd.changes.stream()
                         .skip(before)
                         .map(it -> it.key().utf8String().replaceAll(".*/", ""))
+                        .filter(it -> !it.startsWith("etcd-aws-"))
                         .distinct()
                         .collect(Collectors.joining(" ")));
     }
@@ -153,7 +171,7 @@ class NamespaceUndoTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 6, 7})
     void theSameCommandFinishesAfterAnInterruption(int transactions) throws Exception {
         put("configmaps/shop/root", "", "");
         IntStream.range(0, 200).forEach(it -> putOwned("configmaps/shop/" + it, "ConfigMap", "root"));
@@ -292,39 +310,94 @@ class NamespaceUndoTest {
         assertEquals(List.of("namespaces/shop TOO_LARGE"), undo(() -> {}));
     }
 
-    @Test
-    void waitsForTheGarbageCollectorIfAnEncryptedObjectMayHaveOutlivedItsOwner() {
-        List<KubeObject> secrets = new ArrayList<>();
-        Map<ObjectKey, CollectorBacklog.Removal> removals = new HashMap<>();
-        for (int revision = 1; revision <= 1001; revision++) {
-            ObjectKey key = new ObjectKey("secrets", "shop", "s" + revision);
-            secrets.add(new KubeObject(key, 2, "", KubeObject.Life.ACTIVE, List.of(), List.of()));
-            removals.put(key, new CollectorBacklog.Removal(revision, Instant.ofEpochSecond(100)));
-        }
+    private void deleteNamespaceWithAnOwnedObject() {
+        put("configmaps/shop/owner", "", "");
+        putOwned(OWNED, "ConfigMap", "owner");
+        deleteNamespace();
+    }
 
-        assertEquals(Instant.ofEpochSecond(128), CollectorBacklog.end(secrets, removals));
+    private NamespaceUndo.Result undoWhile(Runnable eachPause) throws IOException, CommandFailed {
+        return new NamespaceUndo(find(), etcd, line -> {}, time -> eachPause.run()).apply();
     }
 
     @Test
-    void waitsForTheGarbageCollectorOnlyIfOwnersWentFirst() {
-        KubeObject owner = new KubeObject(
-                new ObjectKey("jobs", "shop", "a"), 2, "a", KubeObject.Life.ACTIVE, List.of(), List.of());
-        List<KubeObject> objects = new ArrayList<>(List.of(owner));
-        Map<ObjectKey, CollectorBacklog.Removal> removals = new HashMap<>();
-        for (int revision = 1; revision < 1500; revision++) {
-            ObjectKey key = new ObjectKey("pods", "shop", "p" + revision);
-            objects.add(new KubeObject(
-                    key,
-                    2,
-                    key.name(),
-                    KubeObject.Life.ACTIVE,
-                    List.of(new KubeObject.Owner("Job", "a", "a", true)),
-                    List.of()));
-            removals.put(key, new CollectorBacklog.Removal(revision, Instant.ofEpochSecond(100)));
-        }
-        removals.put(owner.key(), new CollectorBacklog.Removal(500, Instant.ofEpochSecond(100)));
+    void writesNothingUntilTheGarbageCollectorHasCaughtUp() throws Exception {
+        deleteNamespaceWithAnOwnedObject();
+        AtomicInteger backlog = new AtomicInteger(200);
 
-        assertEquals(Instant.ofEpochSecond(128), CollectorBacklog.end(objects, removals));
+        NamespaceUndo.Result result = undoWhile(() -> {
+            answer(backlog.decrementAndGet() > 0 ? "pulse" : "");
+            assertTrue(backlog.get() < 0 || !etcd.values().containsKey("/registry/" + OWNED));
+        });
+
+        assertEquals(new NamespaceUndo.Result(new TreeMap<>(), CollectorState.CAUGHT_UP), result);
+    }
+
+    @Test
+    void checksTheObjectsOnlyAfterTheGarbageCollectorHasJudgedThem() throws Exception {
+        deleteNamespaceWithAnOwnedObject();
+        AtomicInteger backlog = new AtomicInteger(200);
+
+        undoWhile(() -> {
+            boolean isBack = etcd.values().containsKey("/registry/" + OWN);
+            if (isBack && backlog.decrementAndGet() == 0) {
+                etcd.delete("/registry/" + OWNED);
+            }
+            answer(isBack && backlog.get() > 0 ? "pulse" : "");
+        });
+
+        assertTrue(backlog.get() <= 0 && etcd.values().containsKey("/registry/" + OWNED));
+    }
+
+    @Test
+    void refusesIfTheGarbageCollectorNeverCatchesUp() {
+        deleteNamespaceWithAnOwnedObject();
+
+        CommandFailed refusal = assertThrows(CommandFailed.class, () -> undoWhile(() -> answer("pulse")));
+
+        assertEquals(ExitCode.REFUSED, refusal.exitCode());
+        assertEquals(Set.of("/registry/" + LEASE), etcd.values().keySet());
+    }
+
+    @Test
+    void takesSilenceForAStopOnlyWithAnExpiredLease() throws Exception {
+        deleteNamespaceWithAnOwnedObject();
+        assertEquals(CollectorState.SILENT, undoWhile(() -> {}).collector());
+
+        put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15");
+        assertEquals(CollectorState.STOPPED, undoWhile(() -> {}).collector());
+        assertTrue(etcd.values().keySet().stream().noneMatch(it -> it.contains("etcd-aws")));
+    }
+
+    @Test
+    void writesNoProbeAmongEncryptedLeases() throws Exception {
+        deleteNamespaceWithAnOwnedObject();
+        etcd.put("/registry/leases/kube-system/newer", "k8s:enc:kms:v2:...");
+
+        assertEquals(CollectorState.NOT_ASKED, undoWhile(() -> {}).collector());
+        assertTrue(etcd.changes.stream().noneMatch(it -> it.key().utf8String().contains("etcd-aws")));
+    }
+
+    @Test
+    void beginsWithTheObjectsThatWentJustBeforeTheNamespace() throws Exception {
+        put("configmaps/shop/a", "", "");
+        long before = etcd.revision();
+        etcd.delete("/registry/configmaps/shop/a");
+        deleteNamespace();
+
+        assertEquals(before, find().past().revision());
+        assertEquals(List.of(), find().warnings());
+        assertTrue(find(Optional.of(before + 1)).warnings().get(0).endsWith("--revision " + before));
+    }
+
+    @Test
+    void warnsIfTheChangesBeforeTheDeletionAreUnknown() throws Exception {
+        put("configmaps/shop/a", "", "");
+        etcd.delete("/registry/configmaps/shop/a");
+        etcd.compacted = etcd.revision();
+        deleteNamespace();
+
+        assertTrue(find().warnings().get(0).contains("would stay away"));
     }
 
     @Test
@@ -336,7 +409,8 @@ class NamespaceUndoTest {
                 assertThrows(CommandFailed.class, () -> undo(() -> etcd.put("/registry/" + OWN, NEW_OBJECT)));
 
         assertTrue(String.valueOf(refusal.getMessage()).contains("created anew"));
-        assertEquals(1, etcd.values().size());
+        assertEquals(
+                Set.of("/registry/" + LEASE, "/registry/" + OWN), etcd.values().keySet());
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
@@ -81,14 +82,12 @@ final class Kubernetes {
                 .build();
     }
 
-    Processes.Running startControllers() throws IOException {
+    Processes.Running startControllers(String... options) throws IOException {
         Files.writeString(test.directory.resolve("kubeconfig"), """
     {"current-context": "lab", "contexts": [{"name": "lab", "context": {"cluster": "lab", "user": "lab"}}],
       "clusters": [{"name": "lab", "cluster": {"server": "%s", "certificate-authority": "ca.pem"}}],
       "users": [{"name": "lab", "user": {"token": "secret"}}]}""".formatted(url));
-        return start(
-                "kube-controller-manager",
-                "api/v1/namespaces/default/serviceaccounts/default",
+        Stream<String> command = Stream.of(
                 Tools.required("KUBE_CONTROLLER_MANAGER"),
                 "--kubeconfig=kubeconfig",
                 "--leader-elect=false",
@@ -96,6 +95,10 @@ final class Kubernetes {
                 "--flex-volume-plugin-dir=plugins",
                 "--root-ca-file=ca.pem",
                 "--service-account-private-key-file=node.key");
+        return start(
+                "kube-controller-manager",
+                "api/v1/namespaces/default/serviceaccounts/default",
+                Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     private Processes.Running start(String name, String pathWhenReady, String... command) {

@@ -2,7 +2,6 @@ package io.etcdaws.backup.rules.deletion;
 
 import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.undo.Key;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +9,6 @@ import java.util.Optional;
 
 /** One event that has deleted keys, in one revision or in many. */
 public final class Deletion {
-    /** Kubernetes, for one, pauses for 5 seconds between the steps of a deletion. */
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
-
-    /** Without times, the revisions of other clients are the only measure of a pause. */
-    private static final long MOST_REVISIONS_BETWEEN = 100;
-
     private static final long MOST_KEY_BYTES = 4 * 1024 * 1024;
 
     private final Optional<Namespace> namespace;
@@ -68,9 +61,7 @@ public final class Deletion {
     }
 
     boolean isSoonFollowedBy(Deletion next) {
-        return (lastAt.isPresent() && next.lastAt.isPresent())
-                ? !next.lastAt.get().isAfter(lastAt.get().plus(LONGEST_PAUSE))
-                : next.last - last <= MOST_REVISIONS_BETWEEN;
+        return new Stamp(last, lastAt).isSoonFollowedBy(new Stamp(next.last, next.lastAt));
     }
 
     /** Empty if they were too many to remember. */

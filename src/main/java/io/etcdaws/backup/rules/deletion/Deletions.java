@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Joins the deletions of a history into events, and finds the largest one. Changes come in the order of their revisions.
  *
  * <p>Deletions that follow each other soon are one event, whatever is written between them. The deletion of a Kubernetes namespace is an
- * event of its own, from the write that marks it until its key is gone. Keys that expire do not count, because no undo brings them back.
+ * event of its own, from its {@link FirstSteps} until its key is gone. Keys that expire do not count, because no undo brings them back.
  */
 public final class Deletions {
     private static final int MOST_OPEN = 8;
@@ -38,6 +38,7 @@ public final class Deletions {
     private final RecentKeys recent = new RecentKeys();
     private final List<Deletion> open = new ArrayList<>();
     private final Map<Namespace, Deletion> terminating = new HashMap<>();
+    private final Map<Namespace, FirstSteps> firstSteps = new HashMap<>();
 
     /** Their first steps are not in the history. */
     private final List<Deletion> begunEarlier = new ArrayList<>();
@@ -53,18 +54,24 @@ public final class Deletions {
         this.listed = listed;
     }
 
-    /** Whether it must be told the changes of this key. */
+    /** Whether it must be told the changes of this key. Any object can be the first step in the deletion of a listed namespace. */
     public boolean follows(Key key) {
-        return listed.contains(key) || namespaceAt(key).isPresent();
+        return listed.contains(key)
+                || (listed instanceof Selection
+                        && ObjectKey.of(key).flatMap(ObjectKey::home).isPresent());
     }
 
     private static Optional<Namespace> namespaceAt(Key key) {
         return ObjectKey.of(key).filter(it -> it.is(ObjectKey.NAMESPACES)).flatMap(ObjectKey::home);
     }
 
-    /** A key that is not of Kubernetes is active, or expiring if it has a lease. */
-    public void written(long revision, Key key, boolean created, KubeObject.Life life) {
-        namespaceAt(key).ifPresent(namespace -> follow(namespace, revision, life));
+    /** The object is empty for a key that is not of Kubernetes. */
+    public void written(Stamp stamp, Key key, boolean created, boolean leased, Optional<KubeObject> object) {
+        long revision = stamp.revision();
+        KubeObject.Life life =
+                leased ? KubeObject.Life.EXPIRING : object.map(KubeObject::life).orElse(KubeObject.Life.ACTIVE);
+        namespaceAt(key).ifPresent(namespace -> follow(namespace, stamp, life));
+        object.ifPresent(it -> noteStep(new ObjectChange(stamp, it.key(), object, created)));
         if (listed.contains(key)) {
             RecentKeys.Trace before = recent.of(key);
             long creation = created ? revision : before.created();
@@ -81,11 +88,11 @@ public final class Deletions {
         }
     }
 
-    private void follow(Namespace namespace, long revision, KubeObject.Life life) {
+    private void follow(Namespace namespace, Stamp stamp, KubeObject.Life life) {
         if (!life.isTerminating()) {
             endNamespace(namespace);
         } else if (!terminating.containsKey(namespace)) {
-            Deletion deletion = new Deletion(revision, Optional.empty(), Optional.of(namespace));
+            Deletion deletion = begin(namespace, stamp);
             terminating.put(namespace, deletion);
             if (life == KubeObject.Life.EMPTYING) {
                 begunEarlier.add(deletion);
@@ -93,13 +100,41 @@ public final class Deletions {
         }
     }
 
-    public void deleted(long revision, Optional<Instant> at, Key key) {
+    /** It includes the objects that went just before, so that their deletion is never the larger one. */
+    private Deletion begin(Namespace namespace, Stamp own) {
+        long first = Optional.ofNullable(firstSteps.remove(namespace))
+                .map(it -> it.before(own).first())
+                .orElse(own)
+                .revision();
+        Deletion deletion = new Deletion(first, Optional.empty(), Optional.of(namespace));
+        if (first < own.revision()) {
+            recent.deletedSince(first).stream()
+                    .filter(namespace::contains)
+                    .forEach(key -> deletion.add(key, first, own.revision()));
+        }
+        return deletion;
+    }
+
+    private void noteStep(ObjectChange change) {
+        Optional<Namespace> home = change.key().home().filter(it -> !terminating.containsKey(it));
+        boolean deletes = change.written().map(KubeObject::isTerminating).orElse(true);
+        if (deletes && home.filter(it -> !firstSteps.containsKey(it)).isPresent()) {
+            firstSteps.values().removeIf(it -> it.isIdleAt(change.stamp()));
+            firstSteps.put(home.get(), new FirstSteps());
+        }
+        home.map(firstSteps::get).ifPresent(it -> it.add(change));
+    }
+
+    public void deleted(Stamp stamp, Key key) {
+        long revision = stamp.revision();
+        Optional<Instant> at = stamp.at();
         Optional<ObjectKey> object = ObjectKey.of(key);
+        object.ifPresent(it -> noteStep(new ObjectChange(stamp, it, Optional.empty(), false)));
         RecentKeys.Trace before = recent.of(key);
         // An event of Kubernetes has usually got its lease before the history begins.
         if (listed.contains(key)
                 && !before.leased()
-                && object.filter(it -> it.is("events")).isEmpty()) {
+                && object.filter(it -> it.is(ObjectKey.EVENTS)).isEmpty()) {
             object.flatMap(ObjectKey::home)
                     .map(terminating::get)
                     .ifPresentOrElse(it -> it.add(key, revision, revision), () -> addToStep(revision, at, key, before));

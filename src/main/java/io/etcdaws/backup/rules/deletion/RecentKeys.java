@@ -50,6 +50,15 @@ final class RecentKeys {
         }
     }
 
+    /** The keys that were deleted from a revision on, as far as they are remembered. */
+    List<Key> deletedSince(long revision) {
+        return traces.entrySet().stream()
+                .filter(it ->
+                        it.getValue().changed >= revision && it.getValue().written == 0 && it.getValue().marked == 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /** The keys without a lease that have changed from a revision on; empty if some are forgotten. */
     Optional<List<Key>> changedSince(long revision) {
         return forgotten.changed >= revision

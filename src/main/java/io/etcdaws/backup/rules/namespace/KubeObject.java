@@ -43,6 +43,11 @@ public record KubeObject(ObjectKey key, long revision, String uid, Life life, Li
         return life.isTerminating();
     }
 
+    /** Whether it describes a process, and a controller replaces it. */
+    public boolean isMadeByController() {
+        return key.describesProcess() && owners.stream().anyMatch(Owner::isController);
+    }
+
     /** Whether it is not known to be another object of the same name. */
     boolean mayBe(KubeObject other) {
         return !isReadable() || !other.isReadable() || uid.equals(other.uid);

@@ -6,13 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Decides which objects of a namespace come back. An object that exists is never overwritten. */
 public final class NamespacePlan {
-    /** These describe processes that have ended. */
-    private static final Set<String> MADE_BY_CONTROLLERS = Set.of("pods", "endpointslices");
-
     /** An object that stays away. The detail names what is in its way, or is empty. */
     public record Omission(ObjectKey key, Obstacle obstacle, String detail) {}
 
@@ -42,8 +38,7 @@ public final class NamespacePlan {
         KubeObject present = now.get(key);
         if (object.life() != KubeObject.Life.ACTIVE) {
             omit(object, object.isTerminating() ? Obstacle.WAS_TERMINATING : Obstacle.EXPIRES, "");
-        } else if (MADE_BY_CONTROLLERS.contains(key.folder())
-                && object.owners().stream().anyMatch(KubeObject.Owner::isController)) {
+        } else if (object.isMadeByController()) {
             omit(object, Obstacle.REPLACED_BY_CONTROLLER, "");
         } else if (present != null) {
             omit(object, present.isTerminating() ? Obstacle.STILL_TERMINATING : Obstacle.NAME_TAKEN, "");
@@ -112,7 +107,7 @@ public final class NamespacePlan {
     public List<KubeObject> expected() {
         return then.stream()
                 .filter(it -> it.life() == KubeObject.Life.ACTIVE && !omissions.containsKey(it.key()))
-                .filter(it -> !(MADE_BY_CONTROLLERS.contains(it.key().folder()) && it.livesIn(now)))
+                .filter(it -> !(it.key().describesProcess() && it.livesIn(now)))
                 .toList();
     }
 

@@ -17,6 +17,8 @@ public record ObjectKey(String folder, String namespace, String name) {
     public static final String SERVICES = "services/specs";
     public static final String CLAIMS = "persistentvolumeclaims";
     public static final String VOLUMES = "persistentvolumes";
+    public static final String EVENTS = "events";
+    public static final String ENDPOINT_SLICES = "endpointslices";
 
     public static final String ROOT = "/registry/";
 
@@ -56,6 +58,10 @@ public record ObjectKey(String folder, String namespace, String name) {
 
     public boolean is(String otherFolder) {
         return folder.equals(otherFolder);
+    }
+
+    boolean describesProcess() {
+        return is("pods") || is(ENDPOINT_SLICES);
     }
 
     /** The namespace that this object is, or is in. */

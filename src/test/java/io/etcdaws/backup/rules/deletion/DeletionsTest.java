@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.KubeObject.Life;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.rules.undo.Prefix;
 import io.etcdaws.backup.rules.undo.Selection;
@@ -38,10 +40,14 @@ class DeletionsTest {
             revision++;
             now = now.plusSeconds(kind == '.' ? 60 : 1);
             for (String key : word.substring(1).split(",", -1)) {
+                Stamp stamp = new Stamp(revision, Optional.of(now).filter(any -> dated));
                 if (kind == '-') {
-                    deletions.deleted(revision, Optional.of(now).filter(any -> dated), new Key(key));
+                    deletions.deleted(stamp, new Key(key));
                 } else {
-                    deletions.written(revision, new Key(key), kind == '+', lives.getOrDefault(kind, Life.ACTIVE));
+                    Life life = lives.getOrDefault(kind, Life.ACTIVE);
+                    Optional<KubeObject> object = ObjectKey.of(new Key(key))
+                            .map(it -> new KubeObject(it, stamp.revision(), "uid", life, List.of(), List.of()));
+                    deletions.written(stamp, new Key(key), kind == '+', life == Life.EXPIRING, object);
                 }
             }
         }
@@ -65,6 +71,9 @@ class DeletionsTest {
                 "/ | !@pods/a/b !@pods/a/b . -@pods/a/b | /registry/pods/a/b --revision 1",
                 "/ | -/x !@namespaces/a . -@pods/a/b ?@namespaces/a . -@namespaces/a | --namespace a --revision 2",
                 "/registry/pods/ | !@namespaces/a -@pods/a/b | --namespace a --revision 1",
+                "/ | -@configmaps/a/b -@deployments/a/c -@secrets/a/d !@namespaces/a -@namespaces/a | --namespace a --revision 1",
+                "/registry/namespaces/ | -@secrets/b/c -@secrets/a/c !@namespaces/a -@namespaces/a | --namespace a --revision 2",
+                "/ | -@secrets/a/b . !@namespaces/a -@namespaces/a | --namespace a --revision 3",
                 "/ | ?@namespaces/a -@pods/a/b -@namespaces/a | --namespace a"
             })
     void suggestsTheRevisionBeforeTheBeginningAndOnlyTheKeysThatWereTouched(

@@ -1,0 +1,56 @@
+package io.etcdaws.backup.rules.namespace;
+
+import io.etcdaws.backup.rules.undo.UndoCall;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is known about Kubernetes' garbage collector. When an owner goes, the collector queues what it owned, and remembers that the owner
+ * is gone. An object that comes back before its turn is then deleted, even if its owner is back, too.
+ */
+public enum CollectorState {
+    /** No object can have an owner, so the collector deletes none. */
+    IRRELEVANT,
+    /** It has worked through all that it had queued when it was asked. */
+    CAUGHT_UP,
+    /** The lease of kube-controller-manager has expired. The next one begins with no queue and no memory. */
+    STOPPED,
+    /** It is not known to be stopped, and has not caught up in time. */
+    BUSY,
+    /** It does not answer, and no lease shows whether it is stopped or hangs. */
+    SILENT,
+    /** The API server may be unable to read a probe. */
+    NOT_ASKED;
+
+    public static boolean mattersFor(List<KubeObject> objects) {
+        return objects.stream().anyMatch(it -> !it.isReadable() || !it.owners().isEmpty());
+    }
+
+    /** Why the collector may still delete restored objects; empty if it will not. */
+    public Optional<Problem> doubt(UndoCall again) {
+        return switch (this) {
+            case IRRELEVANT, CAUGHT_UP, STOPPED -> Optional.empty();
+            case BUSY ->
+                Optional.of(new Problem(
+                        "the garbage collector has not caught up, so it may delete restored objects",
+                        Fix.of(
+                                "wait, or restart kube-controller-manager, which empties the collector's queue. Then run",
+                                again)));
+            case SILENT ->
+                Optional.of(new Problem(
+                        "the garbage collector does not answer, so it is not proven that the objects stay",
+                        Fix.of(
+                                "start kube-controller-manager, or restart it if it runs. Then check the objects with",
+                                again)));
+            case NOT_ASKED ->
+                Optional.of(new Problem(
+                        "cannot ask the garbage collector, because namespace kube-system has no unencrypted lease. So it is not"
+                                + " proven that the objects stay",
+                        Fix.of(
+                                "restart kube-controller-manager, which empties the collector's queue. Then bring back what is missing with",
+                                again)));
+        };
+    }
+}

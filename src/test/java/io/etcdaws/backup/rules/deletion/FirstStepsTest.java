@@ -1,0 +1,91 @@
+package io.etcdaws.backup.rules.deletion;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.backup.rules.namespace.KubeObject;
+import io.etcdaws.backup.rules.namespace.KubeObject.Life;
+import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FirstStepsTest {
+    private static final Namespace SHOP = new Namespace("shop");
+
+    /**
+     * Each word is a revision, from 1 on, and takes three seconds. The namespace's own first step follows. The first character says what
+     * happens to an object: - deleted, + created, = changed, ! marked. A dot is a pause of a minute. Only the pod "made" has a controller.
+     */
+    private static Beginning beginning(String history) {
+        FirstSteps steps = new FirstSteps();
+        long revision = 0;
+        Instant now = Instant.EPOCH;
+        for (String word : history.split(" ", -1)) {
+            char kind = word.charAt(0);
+            now = now.plusSeconds(kind == '.' ? 60 : 3);
+            Stamp stamp = new Stamp(++revision, Optional.of(now));
+            if (kind != '.') {
+                String[] parts =
+                        (word.contains("/") ? word.substring(1) : "configmaps/" + word.substring(1)).split("/", 2);
+                ObjectKey key =
+                        parts[0].equals(ObjectKey.NAMESPACES) ? SHOP.own() : new ObjectKey(parts[0], "shop", parts[1]);
+                List<KubeObject.Owner> owners = key.name().equals("made")
+                        ? List.of(new KubeObject.Owner("ReplicaSet", "set", "set", true))
+                        : List.of();
+                KubeObject object = new KubeObject(
+                        key, revision, "uid", kind == '!' ? Life.MARKED : Life.ACTIVE, owners, List.of());
+                steps.add(new ObjectChange(stamp, key, Optional.of(object).filter(any -> kind != '-'), kind == '+'));
+            }
+        }
+        return steps.before(new Stamp(revision + 1, Optional.of(now.plusSeconds(3))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-a -deployments/web, 1",
+        "-a -b -c -d -e -f, 1",
+        "-old . -a -b, 3",
+        "-old ., 3",
+        "!claim . -claim, 1",
+        "!claim . . . -claim, 5",
+        "!pods/bare -pods/bare, 1",
+        // No undo brings these back.
+        "!pods/made -pods/made -events/a -endpointslices/a, 5",
+        // Controllers react to the first step.
+        "-a +pods/made =b -c, 1",
+        "-a +a -b, 1",
+        // An earlier revision would lack the new object, or have another namespace.
+        "-a +new -b, 3",
+        "-a -namespaces/shop +namespaces/shop, 4",
+        "-lock +lock -lock +lock -lock +lock -lock, 5"
+    })
+    void aDeletionBeginsWithItsFirstStep(String history, long expected) {
+        assertEquals(expected, beginning(history).first().revision());
+    }
+
+    @Test
+    void aRevisionBetweenTheStepsGetsAWarningWithTheEarlierOne() {
+        Beginning beginning = beginning("=a -a -deployments/web -b");
+        assertEquals(List.of(), beginning.warnings(SHOP, 1));
+        assertEquals(
+                List.of(
+                        "these objects were deleted just before the namespace, and revision 3 lacks them: configmaps/a,"
+                                + " deployments/web. To bring them back, too, run:\n  etcd-aws undo --namespace shop --revision 1"),
+                beginning.warnings(SHOP, 3));
+    }
+
+    @Test
+    void namesWhatNoSingleRevisionHas() {
+        List<String> warnings = beginning("-a +new -b =c").warnings(SHOP, 2);
+        assertEquals(
+                List.of(true, true),
+                List.of(
+                        warnings.get(0).contains("lacks them: configmaps/a."),
+                        warnings.get(1).endsWith("that write: configmaps/c.")),
+                warnings::toString);
+    }
+}
