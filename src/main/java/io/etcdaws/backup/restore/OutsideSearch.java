@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Asks EC2 and the old members whether any of them is outside the group. {@link OutsideMembers} decides. */
@@ -33,8 +34,13 @@ record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory)
         for (ClusterId cluster : Stream.concat(inventory.newestCluster().stream(), chosen.version().cluster().stream())
                 .distinct()
                 .toList()) {
-            List<OutsideMembers> lists = listsOf(cluster, seen);
-            if (OutsideMembers.showTermination(lists)) {
+            List<Candidate> listing = inventory.listing(cluster);
+            List<OutsideMembers> lists = listsOf(cluster, listing, seen);
+            List<OutsideMembers> latest = IntStream.range(0, lists.size())
+                    .filter(index -> !inventory.hasLaterMembersThan(listing.get(index)))
+                    .mapToObj(lists::get)
+                    .toList();
+            if (OutsideMembers.showTermination(latest)) {
                 findings.add(new Finding.Terminated(cluster));
             }
             lists.stream()
@@ -48,9 +54,10 @@ record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory)
         return findings;
     }
 
-    private List<OutsideMembers> listsOf(ClusterId cluster, Observation seen) throws CommandFailed {
+    private List<OutsideMembers> listsOf(ClusterId cluster, List<Candidate> listing, Observation seen)
+            throws CommandFailed {
         List<List<Candidate.KnownMember>> lists =
-                inventory.listing(cluster).stream().map(this::membersIn).toList();
+                listing.stream().map(this::membersIn).toList();
         List<Candidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
         Map<Address, PeerState> answers = ports.peers()
                 .probe(all.stream()

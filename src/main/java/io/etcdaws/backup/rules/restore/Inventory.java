@@ -99,6 +99,18 @@ public record Inventory(Optional<String> location, Optional<Observation> group, 
                 .toList();
     }
 
+    /** Whether a node has later data than this snapshot, and shows its members. A snapshot after a restore lists only the first member. */
+    public boolean hasLaterMembersThan(Candidate data) {
+        return data.isStored()
+                && all(Candidate.class)
+                        .filter(it -> it.isOnNode() && !it.members().isEmpty())
+                        .filter(it -> data.version()
+                                .cluster()
+                                .filter(it.version()::isOf)
+                                .isPresent())
+                        .anyMatch(it -> it.version().revision() > data.version().revision());
+    }
+
     /** The cluster of the group's data that came last. */
     public Optional<ClusterId> newestCluster() {
         return DataVersion.newestCluster(

@@ -429,6 +429,17 @@ class ChoiceTest {
     }
 
     @Test
+    void onlyLaterDataOnANodeOutdatesTheMembersOfASnapshot() {
+        Candidate earlier = snapshot(10);
+        Candidate same = snapshot(60);
+        assertFalse(choice().inventory().hasLaterMembersThan(earlier));
+
+        withoutQuorum(1, 60);
+        assertTrue(choice().inventory().hasLaterMembersThan(earlier));
+        assertFalse(choice().inventory().hasLaterMembersThan(same), "a change of the members makes no revision");
+    }
+
+    @Test
     void doesNotWaitForAnOldClusterInANewGroup() {
         Candidate file = new Candidate("file", "file", Kind.GIVEN, new DataVersion(Optional.empty(), 5, T0), List.of());
         nodes.putAll(Map.of(2, STOPPED, 3, STOPPED));
