@@ -1,5 +1,6 @@
 package io.etcdaws.backup.recovery;
 
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.recovery.Recovering;
@@ -18,7 +19,9 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,15 +44,18 @@ final class AutomaticRestore implements Restore.Gate {
         this.audit = audit;
     }
 
-    /** What a restore would record now. Fails if it would be refused. It fetches no snapshot, and changes nothing. */
+    /** What a restore would record now. Fails if it would be refused. It fetches no snapshot, and changes nothing. It is repeated, so it prints nothing. */
     Recovery foresee() throws CommandFailed, IOException {
-        try (Restore restore = open()) {
+        RestorePorts ports = access.ports();
+        Silent operator = new Silent(ports.operator());
+        try (Restore restore =
+                open(new RestorePorts(ports.aws(), ports.peers(), ports.stores(), ports.machine(), operator))) {
             return restore.foresee().orElseThrow();
         }
     }
 
     void run() throws CommandFailed, IOException {
-        try (Restore restore = open()) {
+        try (Restore restore = open(access.ports())) {
             RestorePlan plan = restore.plan();
             begun = true;
             restore.apply(plan);
@@ -61,8 +67,8 @@ final class AutomaticRestore implements Restore.Gate {
         return begun;
     }
 
-    private Restore open() throws CommandFailed {
-        return new Restore(access.ports(), access.tool(), access.target(), request, this);
+    private Restore open(RestorePorts ports) throws CommandFailed {
+        return new Restore(ports, access.tool(), access.target(), request, this);
     }
 
     @Override
@@ -100,6 +106,26 @@ final class AutomaticRestore implements Restore.Gate {
     private static void refuse(Optional<Problem> objection) throws CommandFailed {
         if (objection.isPresent()) {
             throw new CommandFailed(ExitCode.REFUSED, objection.get());
+        }
+    }
+
+    private record Silent(RestorePorts.Operator operator) implements RestorePorts.Operator {
+        @Override
+        public InputStream standardInput() {
+            return operator.standardInput();
+        }
+
+        @Override
+        public void say(String line) {}
+
+        @Override
+        public Progress progress(String label) {
+            return operator.progress(label);
+        }
+
+        @Override
+        public boolean confirm(String question) throws CommandFailed {
+            return operator.confirm(question);
         }
     }
 }

@@ -29,7 +29,7 @@ public sealed interface RestorePlan {
         @Override
         public List<String> lines() {
             return List.of(
-                    "Finishing the interrupted restore with the data that it had read. To restore other data, run this command again afterwards, with --replace");
+                    "Finishing the interrupted restore with the data that it had read. To restore other data afterwards, use --replace");
         }
     }
 }

@@ -34,9 +34,10 @@ public final class RecoveryNews {
         return news.text().startsWith(BEGINS) || news.text().equals(RESTORING.text());
     }
 
-    /** A restore words its failures for an operator who has typed it. The recovery repeats it by itself. */
+    /** A restore words its failures for an operator who has typed it. The recovery repeats it by itself, and never replaces a cluster that serves. */
     public static Problem waits(Problem why) {
         Fix fix = new Fix(why.fix().steps().stream()
+                .filter(step -> !step.text().contains("add --replace"))
                 .map(step -> new Fix.Step(unattended(step.text()), step.command(), step.on()))
                 .toList());
         return new Problem("the automatic recovery waits, because " + unattended(why.text()), fix);

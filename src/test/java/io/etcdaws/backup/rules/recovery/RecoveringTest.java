@@ -16,6 +16,8 @@ import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.rules.restore.Inventory;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterTag;
@@ -261,6 +263,17 @@ class RecoveringTest {
         assertEquals(
                 "the automatic recovery waits, because it is late. The recovery tries again. To fix: restart etcd. Then let the recovery try again",
                 RecoveryNews.waits(failure).toString());
+    }
+
+    @Test
+    void aClusterThatServesAgainIsNoReasonToAdviseItsReplacement() {
+        Observation serving = Scene.running("a")
+                .data("member 1 of c1")
+                .nodes("a leader", "b voter", "c voter")
+                .observation();
+        Problem refusal = Restoring.mayBegin(serving, false).orElseThrow().problem();
+
+        assertEquals(Fix.NONE, RecoveryNews.waits(refusal).fix());
     }
 
     @ParameterizedTest
