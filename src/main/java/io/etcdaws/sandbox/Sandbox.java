@@ -94,7 +94,14 @@ public final class Sandbox {
         SandboxNetwork network = new SandboxNetwork();
         SocketOwners owners = new SocketOwners(machines::pids, System::nanoTime);
         this.host = new SandboxMachine.Host(
-                etcd, java, apis, work.directory().resolve("snapshots"), system, network, owners);
+                etcd,
+                java,
+                apis,
+                work.directory().resolve("snapshots"),
+                system,
+                network,
+                owners,
+                options.automaticRecovery());
         this.watcher = new Watcher(system, cloud, network);
         String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
                 + options.nodes() + ", logs in " + work.directory();

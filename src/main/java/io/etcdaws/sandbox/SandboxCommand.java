@@ -23,12 +23,15 @@ public final class SandboxCommand implements Command {
             Path::of,
             "A file with commands, one per line. Default: you type them; help lists them.");
 
+    private static final Option<Boolean> RECOVERY = Option.flag(
+            "--automatic-recovery", "A lost cluster comes back by itself, as with recovery.automatic = on.");
+
     @Override
     public Usage usage() {
         return Usage.of(
                         "sandbox",
                         "Try etcd-aws on this machine, with real etcd processes and an emulated AWS. Leaves no files or processes.")
-                .withOptions(NODES, ETCD, SCRIPT)
+                .withOptions(NODES, ETCD, SCRIPT, RECOVERY)
                 .withExample("sandbox --nodes 5", "Start five nodes, and wait for commands such as kill 2.");
     }
 
@@ -42,8 +45,8 @@ public final class SandboxCommand implements Command {
     @Override
     public Report run(Session session) throws Exception {
         Invocation given = session.invocation();
-        SandboxOptions options =
-                new SandboxOptions(given.value(NODES).orElse(3), given.value(ETCD), given.value(SCRIPT));
+        SandboxOptions options = new SandboxOptions(
+                given.value(NODES).orElse(3), given.value(ETCD), given.value(SCRIPT), given.has(RECOVERY));
         return Report.NOTHING.withExitCode(
                 switch (Sandbox.run(
                         options,

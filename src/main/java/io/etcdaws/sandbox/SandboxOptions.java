@@ -9,4 +9,4 @@ import java.util.Optional;
  * @param etcd the etcd program or its directory; otherwise the one on the PATH
  * @param script a file with commands; otherwise they are typed
  */
-public record SandboxOptions(int nodes, Optional<Path> etcd, Optional<Path> script) {}
+public record SandboxOptions(int nodes, Optional<Path> etcd, Optional<Path> script, boolean automaticRecovery) {}

@@ -18,6 +18,9 @@ final class SandboxTimeline {
     private static final Pattern REPAIR =
             Pattern.compile("decided to (?!stop)(.+?): (.+) \\(rule (rebuild-member|set-aside-old-data)\\)");
 
+    private static final Pattern RECOVERY = Pattern.compile(
+            "(?<!resolved: )(?:the automatic recovery (?:begins|waits)|automatic recovery: ).*?(?=\\. To fix| \\(condition |$)");
+
     private final Reporter reporter;
     private SandboxState before;
     private Quorum quorum = Quorum.NOT_YET;
@@ -61,7 +64,7 @@ final class SandboxTimeline {
         before = now;
     }
 
-    /** One-shot mode repairs the data. It has no status page, so only its log tells. */
+    /** One-shot mode repairs the data. It has no status page, so only its log tells. The same holds for the steps of a recovery. */
     void tellRepairs(SandboxMachine machine) {
         for (String line : machine.newLogLines()) {
             Matcher repair = REPAIR.matcher(line);
@@ -73,6 +76,11 @@ final class SandboxTimeline {
                                 node.name() + " decided: " + repair.group(1) + " (" + rule + ")",
                                 rule,
                                 List.of(repair.group(2))));
+            }
+            Matcher recovery = RECOVERY.matcher(line);
+            if (recovery.find()) {
+                before.find(machine.id())
+                        .forEach(node -> reporter.report(Topic.DECISION, node.name() + ": " + recovery.group()));
             }
         }
     }

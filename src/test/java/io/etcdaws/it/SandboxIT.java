@@ -66,6 +66,22 @@ class SandboxIT {
     }
 
     @Test
+    void showsAnAutomaticRecoveryWithTheCommandsOfTheManual() throws IOException {
+        String commands = Files.readString(Path.of("docs/sandbox.md"))
+                .replaceFirst("(?s).*--automatic-recovery.*?```text\n(.*?)```.*", "$1");
+        Path script = Files.writeString(directory.resolve("script"), commands);
+
+        String told = start("--nodes", "1", "--automatic-recovery", "--script", script.toString())
+                .await(LIMIT)
+                .succeeded();
+
+        assertTrue(
+                told.matches(
+                        "(?s).*node 2: the automatic recovery begins.*serves the restored data.*Recovered automatically at.* hello\n.*"),
+                told);
+    }
+
+    @Test
     void leavesNothingWhenItIsInterruptedOrKilled() throws IOException {
         for (String signal : List.of("INT", "KILL")) {
             Running sandbox = start("--nodes", "1");

@@ -53,7 +53,8 @@ public final class SandboxMachine {
             Path snapshots,
             ActorSystem<?> system,
             SandboxNetwork network,
-            SocketOwners owners) {}
+            SocketOwners owners,
+            boolean automaticRecovery) {}
 
     private static final int DAMAGED_BYTES = 64 * 1024;
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
@@ -282,10 +283,12 @@ public final class SandboxMachine {
                 "ETCD_AWS_PEERS_FILE_PATH", directory.resolve("etcd-peers").toString());
         environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", instance.address() + ":" + MANAGEMENT_PORT);
         environment.put("ETCD_AWS_SNAPSHOT_LOCATION", host.snapshots().toUri().toString());
+        environment.put("ETCD_AWS_RECOVERY_AUTOMATIC", host.automaticRecovery() ? "on" : "off");
         // Faster than on AWS, because people watch.
         environment.put("ETCD_AWS_RECONCILE_INTERVAL", "3s");
         environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
         environment.put("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "20s");
+        environment.put("ETCD_AWS_RECOVERY_AFTER", "30s");
         environment.put("ETCD_AWS_ETCD_DATA_DIR", data().toString());
         environment.put(
                 "ETCD_AWS_ETCD_LOG_FILE",
