@@ -86,8 +86,10 @@ public record Condition(Kind kind, Problem problem) {
         DRILL_FAILED(CheckName.RESTORE_DRILL),
         /** A drill is due, and this node cannot complete it. */
         DRILL_SKIPPED(CheckName.RESTORE_DRILL),
-        /** The cluster is down. The automatic recovery is about to begin, or waits. */
-        AUTOMATIC_RECOVERY(CheckName.RECOVERY),
+        /** The cluster is lost, and an automatic recovery is announced or running. */
+        RECOVERY_BEGINS(CheckName.RECOVERY),
+        /** The cluster is down, and something keeps the automatic recovery from restoring it. */
+        RECOVERY_WAITS(CheckName.RECOVERY),
         /** The last work of a background job has failed. */
         JOB_FAILED(CheckName.JOBS),
         /** The work of a background job has passed its deadline. */

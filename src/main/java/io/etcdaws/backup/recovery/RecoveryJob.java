@@ -226,7 +226,8 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
 
     @Override
     public List<Condition> conditions(State state) {
-        return state.news().map(it -> new Condition(Condition.Kind.AUTOMATIC_RECOVERY, it)).stream()
-                .toList();
+        Condition.Kind kind =
+                state.begins().isPresent() ? Condition.Kind.RECOVERY_BEGINS : Condition.Kind.RECOVERY_WAITS;
+        return state.news().map(it -> new Condition(kind, it)).stream().toList();
     }
 }

@@ -1,7 +1,6 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
@@ -62,7 +61,7 @@ final class Checklist {
 
     private boolean isMendedByRecovery(CheckName name) {
         return Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)
-                && conditions.stream().map(Condition::problem).anyMatch(RecoveryNews::needsNoOperator);
+                && conditions.stream().anyMatch(it -> it.kind() == Condition.Kind.RECOVERY_BEGINS);
     }
 
     void reportConditions(CheckName name) {

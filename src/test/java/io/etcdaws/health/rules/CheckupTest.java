@@ -135,7 +135,7 @@ class CheckupTest {
     void anAnnouncedRecoveryComesFirstAndReplacesTheAdviceToRestore() {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
-        open = Optional.of(List.of(new Condition(Condition.Kind.AUTOMATIC_RECOVERY, begins)));
+        open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_BEGINS, begins)));
         assertEquals(begins, Check.problemsIn(checks(lost)).get(0));
         assertEquals(
                 Set.of("nodes: wait for the automatic", "cluster: wait for the automatic"),
@@ -143,8 +143,8 @@ class CheckupTest {
                         .filter(it -> it.matches("(nodes|cluster):.*"))
                         .collect(Collectors.toSet()));
 
-        open = Optional.of(List.of(
-                new Condition(Condition.Kind.AUTOMATIC_RECOVERY, RecoveryNews.waits(Problem.of("of a pause")))));
+        open = Optional.of(
+                List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryNews.waits(Problem.of("of a pause")))));
         assertTrue(fixes(lost).toString().contains("snapshot restore latest"));
     }
 

@@ -121,7 +121,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
                 data.isStored() ? Recovery.Source.BACKUP : Recovery.Source.MEMBER,
                 data.version().revision(),
                 life.completeUntil(data.version()).orElseThrow(),
-                lastServed(voters()));
+                lastServed(voters(), voters().size()));
     }
 
     /** What EC2 says about the voters, as a sentence. */
@@ -226,11 +226,8 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
                 : Optional.empty();
     }
 
-    /** A write needs a quorum. So once the other voters were too few for one, a member that is left has taken part in every write. */
     private Optional<Problem> ofAge(Choice choice, Candidate data) {
-        Instant lastUnseen = lastServed(voters().stream()
-                .filter(it -> it.instance().filter(id -> showsData(id, choice)).isEmpty())
-                .toList());
+        Instant lastUnseen = lastUnseen(choice);
         Optional<Instant> complete = life.completeUntil(data.version())
                 .filter(any -> data.version().isOf(life.latest().orElseThrow().cluster()));
         if (complete.filter(until -> !until.plus(RECENT).isBefore(lastUnseen)).isPresent()) {
@@ -239,12 +236,33 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         return byHand("the best data (revision " + data.version().revision() + ") is not proven to be recent. "
                 + complete.map(until -> "It has all writes until " + seconds(until) + ", but the")
                         .orElse("It lacks later writes, and the")
-                + " cluster may have served until " + seconds(lastUnseen));
+                + " cluster may have served until " + seconds(lastUnseen.isAfter(now) ? now : lastUnseen));
     }
 
-    /** Until when the cluster may have served with only these of its voters, or is known to have served. */
-    private Instant lastServed(List<Seat> some) {
-        Instant possible = ended.endOfQuorum(some, ClusterView.quorumOf(voters().size()));
+    /**
+     * Until when the cluster may have served without a member whose data the restore has read. If there is none, the members may also have
+     * changed once after the last sign: a learner may have got its vote, and a voter may have left.
+     */
+    private Instant lastUnseen(Choice choice) {
+        List<Seat> unseen = voters().stream()
+                .filter(it -> it.instance().filter(id -> showsData(id, choice)).isEmpty())
+                .toList();
+        if (unseen.size() < voters().size()) {
+            return lastServed(unseen, voters().size());
+        }
+        // The node that began an unfinished recovery has seen the members that were left.
+        Optional<Instant> proven =
+                tag().recovery().filter(any -> restoringOn().isPresent()).map(Recovery::lostAt);
+        List<Seat> gone = life.members().stream()
+                .filter(it -> it.votes() || ended.has(it))
+                .toList();
+        Instant possible = lastServed(gone, voters().size() - 1);
+        return proven.filter(possible::isAfter).orElse(possible);
+    }
+
+    /** Until when these members may have been a quorum of so many voters, or the cluster is known to have served. */
+    private Instant lastServed(List<Seat> some, int voters) {
+        Instant possible = ended.endOfQuorum(some, ClusterView.quorumOf(voters));
         Instant known = life.latest().orElseThrow().at();
         return possible.isAfter(known) ? possible : known;
     }

@@ -11,8 +11,6 @@ import java.time.temporal.ChronoUnit;
 public final class RecoveryNews {
     public static final Problem RESTORING = Problem.of("the automatic recovery is restoring the cluster on this node");
 
-    private static final String BEGINS = "the automatic recovery begins on this node at ";
-
     private RecoveryNews() {}
 
     /** Each node has its own countdown, so only the node with the first turn knows how long an operator can pause the group. */
@@ -22,16 +20,12 @@ public final class RecoveryNews {
                 .map(first -> ", unless " + first + " begins it earlier")
                 .orElse("");
         return new Problem(
-                BEGINS + at.truncatedTo(ChronoUnit.SECONDS) + unless + ". The cluster is lost: " + rule.terminated()
-                        + ". The recovery restores " + planned.data() + ". " + planned.loss(),
+                "the automatic recovery begins on this node at " + at.truncatedTo(ChronoUnit.SECONDS) + unless
+                        + ". The cluster is lost: " + rule.terminated() + ". The recovery restores " + planned.data()
+                        + ". " + planned.loss(),
                 Fix.of(
                         "nothing is needed. To prevent the recovery, or to restore by hand, pause the group before it begins",
                         OwnCommand.PAUSE));
-    }
-
-    /** Whether this news says that the cluster comes back without an operator. */
-    public static boolean needsNoOperator(Problem news) {
-        return news.text().startsWith(BEGINS) || news.text().equals(RESTORING.text());
     }
 
     /** A restore words its failures for an operator who has typed it. The recovery repeats it by itself, and never replaces a cluster that serves. */

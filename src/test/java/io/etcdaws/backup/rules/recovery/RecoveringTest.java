@@ -182,6 +182,31 @@ class RecoveringTest {
     }
 
     @Test
+    void waitsIfTheReplacementOfTheOnlyVoterMayHaveServedOnWithoutABackup() {
+        Member next = new Member(C.id(), C.name(), C.peerUrls(), C.clientUrls(), true);
+        members = List.of(B, next);
+        terminate(20, 2);
+        terminate(800, 3);
+        backup(100);
+        assertWaits("may have served until 2026-01-01T12:13:20Z");
+
+        members = List.of(B, C);
+        assertWaits("may have served until 2026-01-01T12:13:20Z");
+    }
+
+    @Test
+    void takesOverFromTheLastOfTwoVotersWhichHasProvenTheTimeOfTheLoss() {
+        members = List.of(B, C);
+        terminate(20, 2);
+        terminate(800, 3);
+        backup(100);
+        Recovery begun = new Recovery(T0.plusSeconds(200), Recovery.Source.MEMBER, 100, T0, T0.plusSeconds(20));
+        tag = ClusterTag.parse("restoring c2 on i-0000000c replaces c1").withRecovery(Optional.of(begun));
+
+        assertEquals(Duration.ofSeconds(20), recovery().unproven());
+    }
+
+    @Test
     void aVoterThatHangsUntilItIsTerminatedCannotHaveServedAlone() {
         survives(1, 100);
         terminate(-500, 2);
