@@ -14,7 +14,7 @@ from support import wait_until, write
 
 DELAYS = (0.1, 0.3, 0.5, 1, 2)
 SLOW_MEMBERS = {"one follower": slice(1), "the leader": slice(2, 3), "both followers": slice(2), "all members": slice(3)}
-FAULT_SECONDS = 20
+FAULT_SECONDS = 15
 UNCHECKED_PORT = 2389
 UNCHECKED = f"""
 listen clients
