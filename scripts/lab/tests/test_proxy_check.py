@@ -79,6 +79,15 @@ class CheckTest(DirectoryTest):
                 proxy.etcds[follower].send_signal(signal.SIGSTOP)
                 wait_until(lambda: connected(held) == proxy.names.keys() - {follower}, "clients leave only the hung member")
 
+    def test_aBlockedDatabaseCostsNoClientsWhileTheOtherMembersAreSlow(self) -> None:
+        proxy = ProxyProcesses(self.directory, self.stack)
+        proxy.start("ETCD_36")
+        held = proxy.await_clients_at(*proxy.names)
+        follower, *others = proxy.leader_last()
+        with Load(proxy, 10, keeps=False).sending(), proxy.slow_disks(others, 0.5), proxy.slow_disks([follower], 3):
+            time.sleep(3 * LONGER_THAN_A_VERDICT_SECONDS)
+            self.assertEqual(set(proxy.names), connected(held))
+
     def test_aSlowMemberKeepsItsClientsAndGetsNoNewOnesUntilItHasRecovered(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
         proxy.start("ETCD_36")

@@ -111,6 +111,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 + forEachSlot(
                         "http-request set-var(txn.one_serves) bool(1) if { srv_is_up(alive/SLOT) } { srv_is_up(reads/SLOT) }")
                 + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(alive/SLOT) } one_serves")
+                + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(unblocked/SLOT) } one_is_prompt")
                 + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(reads/SLOT) } one_is_prompt")
                 + "  http-request return status 404 if failed gets_new_clients\n"
                 + "  http-request return status 503 if failed\n"

@@ -22,20 +22,26 @@ enum MemberCheck {
             default-server check inter 1s fall 1 rise 3 SECURITY
             """),
 
-    /**
-     * Finds a member that hangs, is isolated, or is being defragmented. A slow disk delays this check by about two flushes. etcd gives both
-     * refusals from memory, and before it asks for a log-in.
-     */
+    /** Finds a member that hangs or is isolated. etcd answers from memory, and gives both refusals before it asks for a log-in. */
     ALIVE("alive", """
-            # The member reads its own data, has a leader, and is no learner.
+            # The member answers, has a leader, and is no learner.
             option httpchk
             timeout check 2s
-            ASK meth GET uri /health?exclude=NOSPACE&serializable=true
-            http-check expect on-error "it does not answer" string health
             ASK meth POST uri /v3/cluster/member/list hdr Grpc-Metadata-Hasleader true body {}
             http-check expect on-error "it is a learner" ! string "not supported for learner"
             http-check expect on-error "it has no quorum" ! string "etcdserver: no leader"
+            http-check expect on-error "it does not answer" ! status 502-504
             http-check set-var(proc.seen_alive) srv_id,or(proc.seen_alive)
+            default-server check inter 250ms fall 1 rise 1
+            """),
+
+    /** Finds a member that is being defragmented. A slow disk delays this check by only two or three flushes. */
+    UNBLOCKED("unblocked", """
+            # The member reads its own data.
+            option httpchk
+            timeout check 2500ms
+            ASK meth GET uri /health?exclude=NOSPACE&serializable=true
+            http-check expect on-error "it does not answer" string health
             default-server check inter 250ms fall 1 rise 1
             """),
 
@@ -50,7 +56,7 @@ enum MemberCheck {
             """);
 
     /** A member that fails one of these can lose its connections. */
-    static final List<MemberCheck> VITAL = List.of(ALIVE, READS);
+    static final List<MemberCheck> VITAL = List.of(ALIVE, UNBLOCKED, READS);
 
     private static final String ASK = """
             http-check connect addr abns@etcd-aws-relay port 1

@@ -68,6 +68,8 @@ class SlotsTest {
                 checks,slot2,0,DOWN 2/3,1,* L7OK,,10.0.0.3:2379,
                 alive,slot1,0,UP,1,L7OK,,10.0.0.1:2379,
                 alive,slot2,0,UP,1,L7OK,,10.0.0.3:2379,
+                unblocked,slot1,0,UP,1,L7OK,,10.0.0.1:2379,
+                unblocked,slot2,0,UP,1,L7OK,,10.0.0.3:2379,
                 reads,slot1,0,UP,1,L7OK,,10.0.0.1:2379,
                 reads,slot2,0,UP,1,L7OK,,10.0.0.3:2379,
                 start,timer,0,DOWN,1,L7TOUT,,0.0.0.0:1,
