@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import io
 import os
 import shutil
 import sys
@@ -23,12 +24,13 @@ from emulators.machine_image import ETCD_OF_NEW_STACKS, etcd_release
 from emulators.opentofu import EXAMPLE, ProviderAws, Workspace, ask_moto
 from emulators.role_policy import Access, access_of
 from nodes import SUBNET, Machine, new_volume
+from server import service_of
 from support import ROOT, DirectoryTest, run, wait_until, write
 
 # A value that a shell would expand or split.
 ODD_TEXT = "it's $(touch /root/expanded) a;b"
 SETTINGS = f"""module "etcd" {{
-  settings = {{ ETCD_AWS_CHANGES_RETENTION = "72h", ETCD_SNAPSHOT_COUNT = "1234", ETCD_AWS_PEERS_FILE_ON_CHANGE = "true # {ODD_TEXT}" }}
+  settings = {{ ETCD_AWS_CHANGES_RETENTION = "72h", ETCD_SNAPSHOT_COUNT = "1234", AWS_NOTE = "{ODD_TEXT}" }}
 }}
 """
 DENIED = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>not authorized</Message></Error></ErrorResponse>"
@@ -63,7 +65,10 @@ class AppliedExample(CloudInitAccount):
         return str(self.client_data if instance == self.client["id"] else self.member_data)
 
     def call(self, request: Request) -> Any:
+        if not service_of(request):  # a public file, such as the agent of Session Manager
+            return Response(status=404)
         access = access_of(request)
+        request.environ["wsgi.input"] = io.BytesIO(request.get_data())  # moto reads the body again
         if not access.is_allowed_by(self.client_policy if request.remote_addr == self.client["address"] else self.member_policy):
             self.denied.append(access)
             return Response(DENIED, 403, {"x-amzn-RequestId": "1"})
@@ -97,7 +102,7 @@ class MachinesTest(DirectoryTest):
             self.assert_settings_are_unchanged_text(members[0])
             self.assert_nodes_report(account, members[0])
             self.assertEqual([], account.denied)
-            self.assertIn("etcd-aws:cluster-id", account.example.shell("aws autoscaling describe-tags"))
+            self.assertIn("etcd-aws:cluster-id", account.example.shell("aws autoscaling describe-auto-scaling-groups"))
             account.example.assert_no_changes()
             self.assert_policy_is_enforced(account, members[0])
             self.assert_failure_outlives_its_instance(account, disks[3])
@@ -107,15 +112,19 @@ class MachinesTest(DirectoryTest):
                 print(*machine.journal("cloud-*", "etcd-aws*").splitlines()[-40:], sep="\n", file=sys.stderr)
             raise
 
+    def assert_booted(self, account: AppliedExample, machine: Machine) -> None:
+        self.assertEqual([], account.reasons_on_console(machine))
+        self.assertIn("status: done", machine.try_run("cloud-init", "status"))
+
     def assert_cluster_serves(self, account: AppliedExample, members: list[Machine]) -> None:
+        for member in members:
+            self.assert_booted(account, member)
         client = account.launch_client()
-        for machine in (*members, client):
-            self.assertEqual([], account.reasons_on_console(machine))
-            self.assertIn("status: done", machine.try_run("cloud-init", "status"))
+        self.assert_booted(account, client)
         (put,) = (commands for commands in runbooks.sections(ROOT / "docs/terraform.md")["Try the example"] if "etcdctl" in commands)
         put = put.removeprefix("sudo ")
         wait_until(lambda: "OK" in client.try_run("bash", "-ec", put), "the client writes a key")
-        listed = client.run("bash", "-ec", put.replace("put greeting hello", "member list"))
+        listed = members[0].run("bash", "-ec", runbooks.block("Start here", "ETCDCTL_CACERT") + "etcdctl --command-timeout=30s --dial-timeout=10s member list")
         self.assertCountEqual([(member.instance, "false") for member in members], [(row.split(", ")[2], row.split(", ")[5]) for row in listed.splitlines()])
         wait_until(lambda: {account.aws.ask(f"lifecycle {member.instance}") for member in members} == {"InService"}, "the launch hooks are complete")
         wait_until(lambda: account.aws.ask("tag etcd-aws:cluster-id"), "the tag names the cluster")
@@ -123,7 +132,7 @@ class MachinesTest(DirectoryTest):
     def assert_settings_are_unchanged_text(self, member: Machine) -> None:
         show = 'systemd-run -qP -p EnvironmentFile=/etc/etcd-aws/"$0".env printenv "$1"'
         self.assertEqual("1234\n", member.run("sh", "-c", show, "etcd", "ETCD_SNAPSHOT_COUNT"))
-        self.assertEqual(f"true # {ODD_TEXT}\n", member.run("sh", "-c", show, "etcd-aws", "ETCD_AWS_PEERS_FILE_ON_CHANGE"))
+        self.assertEqual(f"{ODD_TEXT}\n", member.run("sh", "-c", show, "etcd-aws", "AWS_NOTE"))
         self.assertFalse((member.root / "root/expanded").exists())
 
     def assert_nodes_report(self, account: AppliedExample, member: Machine) -> None:
@@ -132,11 +141,13 @@ class MachinesTest(DirectoryTest):
         wait_until(lambda: any(key.startswith(f"{prefix}/") and key.endswith(".db.gz") for key in list(files)), "a snapshot is in the bucket")
         member.run("systemctl", "start", "etcd-aws-metrics.service")
         self.assertIn("cloudwatch:PutMetricData", account.allowed)
+        member.run("etcd-aws", "pause")  # which writes two more tags, and an audit line
         wait_until(lambda: [bool(lines) for lines in account.logged("audit").values()] == [True, True], "both log groups have audit lines")
 
     def assert_policy_is_enforced(self, account: AppliedExample, member: Machine) -> None:
-        member.try_run("etcd-aws", "snapshot", "list", "--from", f"s3://{account.example.resource('aws_s3_bucket.software')['bucket']}/etcd")
-        self.assertIn("s3:ListBucket", {access.action for access in account.denied})
+        other = account.example.resource("aws_s3_bucket.software")["bucket"]
+        member.try_run("etcd-aws", "snapshot", "list", "--from", f"s3://{other}/etcd")
+        self.assertEqual({f"arn:aws:s3:::{other}"}, {access.resource.partition("/")[0] for access in account.denied})
 
     def assert_failure_outlives_its_instance(self, account: AppliedExample, disk: str) -> None:
         for machine in list(account.machines.values()):
