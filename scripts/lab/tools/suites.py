@@ -83,6 +83,7 @@ ALL = [
     java("restore-bad-day", "backup", "BadDayRestoreIT"),
     java("restore-advice", "backup", "RestoreAdviceIT BackupConfigurationsIT EarlierGroupIT"),
     java("advised-restore", "backup health", "AdvisedRestoreIT"),
+    java("recovery", "backup", "RecoveryIT"),
     java("recording", "backup", "ContinuousBackupIT"),
     java("replay", "backup", "ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
     java("snapshots", "backup", "BackupAnywhereIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),

@@ -1,0 +1,217 @@
+package io.etcdaws.it.backup;
+
+import static io.etcdaws.it.backup.RecoveringGroup.runAdvice;
+import static io.etcdaws.it.backup.RecoveringGroup.time;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.backup.rules.recovery.Recovering;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.Repeater;
+import io.etcdaws.it.S3Server;
+import io.etcdaws.it.WholeProgramTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A lost cluster comes back by itself, and only if the rule allows it. */
+class RecoveryIT extends WholeProgramTest {
+    private static final String LAST_RELEASE = "75dae59c";
+    private static final String AUTOMATIC = "ETCD_AWS_RECOVERY_AUTOMATIC";
+    private static final String AFTER = "ETCD_AWS_RECOVERY_AFTER";
+    private static final String WAITS = "the automatic recovery waits, because ";
+
+    /** Longer than {@code recovery.after} and the pause between two looks. */
+    private static final Duration TIME_TO_BEGIN = Duration.ofSeconds(10);
+
+    private static final Duration NOT_RECENT = Recovering.RECENT.plusSeconds(3);
+
+    @Test
+    void theLastMemberRecoversOnceNoMemberHangsAndThePauseEndsButNotTwiceInAnHour() {
+        RecoveringGroup group = recovering(groupOf(3), node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off"));
+        LiveGroup live = group.live();
+        LabNode survivor = group.node(0);
+        LabNode hung = group.node(1);
+        group.writeAndAwaitSign();
+
+        hung.machine().signal("STOP");
+        group.replace(List.of(group.node(2)));
+        group.awaitProblem(
+                survivor,
+                WAITS + "the cluster may get its quorum back: EC2 reports the instances of 1 of its 3 voters");
+        group.assertNoRestoreFor(TIME_TO_BEGIN);
+
+        // The countdown must outlast the operator's commands, however slow this machine is.
+        restart(survivor.with(AFTER, "1h"));
+        group.replace(List.of(hung));
+        runAdvice(survivor, group.awaitProblem(survivor, "the automatic recovery begins on this node at "));
+        restart(survivor.with(AFTER, "1s"));
+        JsonObject paused = group.awaitProblem(survivor, "has paused the group until");
+        group.assertNoRestoreFor(TIME_TO_BEGIN);
+
+        // The restore waits until this node has confirmed it.
+        LabNode late = group.node(2);
+        late.machine().powerOff();
+        runAdvice(survivor, paused);
+        Awaitility.await("the restore")
+                .until(() -> ProgramLogs.messages(survivor).anyMatch(it -> it.contains("Waiting for these nodes")));
+        restart(survivor);
+        late.machine().boot();
+        group.assertRecoveredFrom("member", late);
+        group.assertHasWritesUntil(Instant.now());
+        assertTrue(ProgramLogs.messages(survivor).anyMatch(it -> it.contains("Finishing the interrupted restore")));
+
+        group.writeAndAwaitSign();
+        group.replace(live.running().subList(1, 3));
+        restoreAsAdvised(group, survivor, "the lost cluster itself came from an automatic recovery");
+        group.assertHasWritesUntil(Instant.now());
+        assertFalse(survivor.run("status").stdout().contains("Recovered automatically"));
+    }
+
+    @Test
+    void threeNewInstancesRecoverFromTheBucketWithEveryPromisedWrite() throws IOException {
+        S3Server.start();
+        LabGroup lab = groupOf(3);
+        RecoveringGroup group = new RecoveringGroup(
+                live(lab, node -> automatic(S3Server.use(node, "recovery"))), S3Server.store("recovery", S3Server.URL));
+        group.live().enableHooks();
+        LabNode first = group.node(0);
+        Repeater writes = Repeater.start(Duration.ofMillis(200), () -> group.write(first));
+        awaitRecording(group);
+        group.writeAndAwaitSign();
+        group.writeAndAwaitSign();
+
+        List<LabNode> lost = group.live().running();
+        lost.forEach(group.live()::terminate);
+        writes.stop();
+        lost.forEach(any -> group.live().join());
+
+        JsonObject recovery = group.assertRecoveredFrom("backup", group.node(2));
+        // EC2 gives whole seconds, and the last sign of life may be within that second.
+        long afterTermination = Duration.between(terminationOf(lost.get(1), lab), time(recovery, "lostAt"))
+                .toSeconds();
+        assertTrue(afterTermination == 0 || afterTermination == 1, recovery::toString);
+        Awaitility.await("the launch hooks")
+                .until(() -> group.live().running().stream()
+                        .map(group.live()::lifecycle)
+                        .allMatch("InService"::equals));
+    }
+
+    @Test
+    void aGroupOfOneWaitsIfItsBackupHadFailedAndRecoversIfItWasIdle() throws IOException {
+        RecoveringGroup group = recovering(groupOf(1), node -> {});
+        awaitRecording(group);
+        group.writeAndAwaitSign();
+
+        Path working = Files.move(store(), directory.resolve("working"));
+        Files.writeString(store(), "a file in the place of the directory");
+        assertTrue(group.write(group.node(0)));
+        Awaitility.await("the failure to last").pollDelay(NOT_RECENT).until(() -> true);
+        group.live().terminate(group.node(0));
+        Files.delete(store());
+        Files.move(working, store());
+        LabNode second = group.live().join();
+        restoreAsAdvised(group, second, "the best data (revision");
+
+        group.forgetWrites();
+        Awaitility.await("the recording")
+                .until(() -> ProgramLogs.messages(second).anyMatch(it -> it.contains(RecordingTest.RECORDING)));
+        assertTrue(group.write(second));
+        group.awaitSignAfter(Instant.now().plus(NOT_RECENT));
+        group.replace(List.of(second));
+        group.assertRecoveredFrom("backup", group.node(0));
+    }
+
+    @Test
+    void aNodeOfTheLastReleaseKeepsItsNewerDataAndObeysARecovery() {
+        LabGroup lab = groupOf(3);
+        LabNode old = lab.node(0).withRelease(LAST_RELEASE);
+        Set<LabNode> released = new HashSet<>(Set.of(old));
+        RecoveringGroup group = recovering(lab, node -> {
+            node.with("ETCD_AWS_CHANGES_INTERVAL", "off");
+            if (released.contains(node)) {
+                node.without(AUTOMATIC).without(AFTER); // It refuses unknown variables.
+            }
+        });
+        LiveGroup live = group.live();
+        group.writeAndAwaitSign();
+
+        group.replace(live.running().subList(1, 3));
+        LabNode current = group.node(1);
+        restoreAsAdvised(group, current, "it is left to " + old.id());
+        group.assertHasWritesUntil(Instant.now());
+
+        group.writeAndAwaitSign();
+        List.of(old, group.node(2)).forEach(live::terminate);
+        List<LabNode> obeying =
+                List.of(lab.launch().withRelease(LAST_RELEASE), lab.launch().withRelease(LAST_RELEASE));
+        released.addAll(obeying);
+        obeying.forEach(live::join);
+        // Both have written the tag to confirm the restore, and the record is still there.
+        group.assertRecoveredFrom("member", current);
+        List<String> hints = ProgramLogs.messages(current)
+                .filter(it -> it.contains("has no recorded changes"))
+                .toList();
+        assertEquals(1, hints.size(), "only the restore itself prints, and not each look before it: " + hints);
+        group.assertHasWritesUntil(Instant.now());
+    }
+
+    private static void restoreAsAdvised(RecoveringGroup group, LabNode node, String reason) {
+        JsonObject problem = group.awaitProblem(node, WAITS + reason);
+        group.assertNoRestoreFor(TIME_TO_BEGIN);
+        String said = runAdvice(node, problem, "--yes");
+        assertFalse(said.contains("Waiting 15 s"), said);
+        group.awaitRestored();
+    }
+
+    private RecoveringGroup recovering(LabGroup group, Consumer<LabNode> setUp) {
+        LiveGroup live = live(
+                group, node -> setUp.accept(automatic(node.with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + store()))));
+        return new RecoveringGroup(live, new DirectoryStore(store()));
+    }
+
+    private Path store() {
+        return directory.resolve("store");
+    }
+
+    private static LabNode automatic(LabNode node) {
+        return node.with(AUTOMATIC, "on").with(AFTER, "1s").with("ETCD_AWS_CHANGES_INTERVAL", "1s");
+    }
+
+    private static void awaitRecording(RecoveringGroup group) {
+        Awaitility.await("the recording")
+                .until(() -> group.live().running().stream()
+                        .flatMap(ProgramLogs::messages)
+                        .anyMatch(it -> it.contains(RecordingTest.RECORDING)));
+    }
+
+    private static Instant terminationOf(LabNode node, LabGroup group) {
+        return group.cloud()
+                .find(node.id())
+                .orElseThrow()
+                .endedAt()
+                .orElseThrow()
+                .truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** Kills periodic mode, which its unit starts again with the present variables. */
+    private static void restart(LabNode node) {
+        node.machine().periodic().kill();
+    }
+}
