@@ -34,6 +34,11 @@ def service(command: list[str], environment: dict[str, str], log: Path) -> Itera
             os.killpg(process.pid, signal.SIGKILL)
 
 
+def etcd_unit(node: dict[str, str], home: Path) -> list[str]:
+    etcd = etcd_command("ETCD_36", "", home / "data", f"http://{node['address']}")
+    return ["sh", "-c", UNIT, str(LAUNCHER), *(word for word in etcd if not word.startswith(("--name", "--initial-cluster"))), QUOTA]
+
+
 def writes(address: str) -> bool:
     try:
         put(f"http://{address}:2379", "first", b"write")
@@ -93,10 +98,9 @@ class Disaster:
         home = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=self.lab.work)))
         paths = {"ETCD_AWS_ETCD_DATA_DIR": f"{home}/data", "ETCD_AWS_PEERS_FILE_PATH": f"{home}/peers"}
         environment = self.lab.environment(node, javas()[1], ETCD_AWS_MANAGEMENT_ADDRESS=f"{node['address']}:2378", **paths, **self.settings)
-        etcd = [word for word in etcd_command("ETCD_36", "", home / "data", f"http://{node['address']}") if not word.startswith(("--name", "--initial-cluster"))]
         log = self.lab.work / f"{node['id']}.log"
         stack.enter_context(service([str(LAUNCHER)], environment, home / "periodic.log"))
-        stack.enter_context(service(["sh", "-c", UNIT, str(LAUNCHER), *etcd, QUOTA], environment, log))
+        stack.enter_context(service(etcd_unit(node, home), environment, log))
         wait_until(lambda: "wait" in log.read_text() + (home / "periodic.log").read_text(), "the node waits")
         return environment
 
