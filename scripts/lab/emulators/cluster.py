@@ -64,6 +64,13 @@ class Cluster:
             machine.run("systemctl", "set-environment", f"AWS_ENDPOINT_URL={AWS_URL}")
         return machines
 
+    def lose(self, *lost: Machine) -> None:
+        """Destroys these machines and their disks."""
+        for machine in lost:
+            machine.destroy()
+            self.nodes.remove(machine)
+            self.cloud.aws.ask(f"remove {machine.instance}")
+
     def print_journals(self) -> None:
         for machine in self.cloud.machines.values():
             told = [line[:240] for line in machine.journal().splitlines() if '"level":"info"' not in line]

@@ -3,19 +3,10 @@
 import unittest
 
 from emulators.cluster import GROUP, READY, TAG, SecureCluster, await_message
-from nodes import Machine
 from runbooks import block
 from support import wait_until
 
 REFUSAL = "the group has had a cluster, but none of its members answers"
-
-
-def lose(cluster: SecureCluster, *lost: Machine) -> None:
-    """Destroys these machines and their disks."""
-    for machine in lost:
-        machine.destroy()
-        cluster.nodes.remove(machine)
-        cluster.cloud.aws.ask(f"remove {machine.instance}")
 
 
 class RestoreTest(unittest.TestCase):
@@ -32,7 +23,7 @@ class RestoreTest(unittest.TestCase):
             cluster.etcdctl(survivor, "put", "greeting", "hello")
             cluster.run_block(survivor, block("The data of a member differs", "before-repair.db"))
             self.assertIn("greeting\nhello", survivor.run("cat", "/var/tmp/keys.txt"))
-            lose(cluster, *lost)
+            cluster.lose(*lost)
             fresh = cluster.add_nodes(2)
             wait_until(lambda: not cluster.is_healthy(survivor), "quorum is lost")
             self.assertEqual("503", survivor.run("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", READY.format("127.0.0.1")))
@@ -49,7 +40,7 @@ class RestoreTest(unittest.TestCase):
             snapshot = (old.root / "root/etcd.db").read_bytes()
             cluster.cloud.aws.ask(f"set-tag {TAG} a-cluster-that-was")
             cluster.cloud.aws_cli(f"aws autoscaling set-desired-capacity --auto-scaling-group-name {GROUP} --desired-capacity 3")
-            lose(cluster, old)
+            cluster.lose(old)
             first, *others = cluster.add_nodes(3)
             cluster.install(first, *others)
             await_message(first, REFUSAL)

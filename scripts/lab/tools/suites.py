@@ -98,6 +98,7 @@ ALL = [
     machines("machines-faults", "node membership", "periodic_faults dry_run"),
     machines("machines-upgrade", "node", "upgrade_nodes takeover runbooks_rotation"),
     machines("machines-restore", "node backup", "runbooks_restore new_stack"),
+    machines("machines-recovery", "node backup", "recovery"),
     machines("machines-boot", "node deploy", "cloud_init image"),
     machines("machines-proxy", "proxy", "proxy_machines proxy_check"),
     machines("machines-terraform", "node deploy terraform", "terraform_machines"),
