@@ -126,6 +126,10 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         } catch (IOException e) {
             failure = Optional.of(JobFailure.reason(e));
         }
+        if (failure.isPresent() && ahead.isEmpty()) {
+            // This node's clock may be ahead of the store's. Such a sign would make old data look recent.
+            return new State(before.life(), nextSign, nextCleanup, ahead, failure);
+        }
         LastSigns life = before.life().and(new LastSigns(List.of(signOf(read, asked, ahead)), members));
         return new State(life, nextSign, nextCleanup, ahead, failure);
     }

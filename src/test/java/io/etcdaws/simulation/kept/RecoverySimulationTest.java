@@ -1,0 +1,58 @@
+package io.etcdaws.simulation.kept;
+
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.QuietLog;
+import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Groups with automatic recovery. */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+final class RecoverySimulationTest {
+    private static final long LOSS = 50_000;
+    private static final String BEGINS = "begins an automatic recovery";
+    private static final String IS_BACK = "the cluster is back without an operator";
+
+    @ParameterizedTest
+    @CsvSource({"1, LOSE_ALL, the backup", "3, LOSE_MAJORITY, the last member", "7, LOSE_ALL, the backup"})
+    void aLostClusterComesBack(int nodes, Kind loss, String source) {
+        group(nodes).at(LOSS + 10_000, loss, 0, 2).assertReaches(BEGINS + ".* from " + source, IS_BACK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CRASH_IN_RECOVERY, 20", "REBOOT_IN_RECOVERY, 25", "RELOAD_IN_RECOVERY, 20", "TERMINATE_IN_RECOVERY, 25"
+    })
+    void anotherAttemptFinishesAnInterruptedRecovery(Kind fault, int step) {
+        group(3).at(20_000, fault, 0, step)
+                .at(LOSS, Kind.LOSE_MAJORITY, 0, 2)
+                .assertReaches(BEGINS, fault + " strikes", IS_BACK);
+    }
+
+    @Test
+    void anOperatorsRestoreGoesFirstIfBothBeginAtOnce() {
+        group(3).at(20_000, Kind.RESTORE_IN_RECOVERY, 1, 11)
+                .at(LOSS, Kind.LOSE_ALL, 0, 1)
+                .assertReaches("the automatic recovery on .* to give way", "operator +the restore on .* is done");
+    }
+
+    /** A sign with the node's time would be later than all others, and make any data look recent. */
+    @Test
+    void aWrongClockDatesNoSignWhileTheStoreFails() {
+        KeptSchedule.of(1, 3, Version.V3_5, 200_000, Option.RECOVERY, Option.RECORDING)
+                .at(30_000, Kind.BUCKET_FAILS, 0, 125)
+                .at(35_000, Kind.CLOCK_JUMP, 0, 37)
+                .at(60_000, Kind.FREEZE_ETCD, 0, 91)
+                .at(150_000, Kind.LOSE_MAJORITY, 0, 2)
+                .assertReaches(
+                        "LOSE_MAJORITY", "i-00000001 +reports: the automatic recovery waits, because the best data");
+    }
+
+    private static KeptSchedule group(int nodes) {
+        return KeptSchedule.of(1, nodes, Version.V3_5, 110_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS);
+    }
+}
