@@ -82,6 +82,17 @@ public enum Guard {
     SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectJob", "hasProof", Permits.FALSE),
     ROLLBACK_IS_NOTICED("model.StoppedData", "rolledBackFrom", Permits.EMPTY),
     SHUTDOWN_STOPS_ETCD("model.LastSnapshot", "endsEtcd", Permits.FALSE),
+    RECOVERY_WAITS_FOR_PAUSE("backup.rules.recovery.Recovering", "ofPause", Permits.EMPTY),
+    NO_RECOVERY_IN_SHUTDOWN("backup.rules.recovery.Recovering", "ofShutdown", Permits.EMPTY),
+    OPERATORS_RESTORE_GOES_FIRST("backup.rules.recovery.Recovering", "ofOperatorsRestore", Permits.EMPTY),
+    ONE_RECOVERY_AN_HOUR("backup.rules.recovery.Recovering", "ofLastRecovery", Permits.EMPTY),
+    RECOVERY_READS_ALL_MEMBERS("backup.rules.recovery.Recovering", "ofUnreadNodes", Permits.EMPTY),
+    DIFFERING_DATA_IS_NOT_RECOVERED("backup.rules.recovery.Recovering", "ofSource", Permits.EMPTY),
+    RECOVERY_NEEDS_RECENT_DATA("backup.rules.recovery.Recovering", "ofAge", Permits.EMPTY),
+    RECOVERY_NEEDS_LOST_QUORUM("backup.rules.recovery.Terminations", "endQuorumOf", Permits.TRUE),
+    SHUTTING_DOWN_IS_NOT_LOST("backup.rules.recovery.Terminations", "isTerminated", Permits.TRUE),
+    A_SIGN_NEEDS_ITS_REVISION("backup.rules.recovery.LastSigns", "hasWritesBefore", Permits.TRUE),
+    LOST_CLUSTER_IS_RECOVERED("backup.rules.recovery.Recovering", "isDown", Permits.FALSE),
     ETCD_CHECKS_LEARNER("simulation.etcd.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
     /** The value that a guard returns to permit an action. */

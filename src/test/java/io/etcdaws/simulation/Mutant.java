@@ -245,6 +245,62 @@ public final class Mutant {
                         .caughtBy("WrongSnapshotsAreMarked");
             case ROLLBACK_IS_NOTICED ->
                 then(Kind.ROLL_BACK_NEEDED_DISK, 1, 10_000, 20_000, 30).caughtBy("NoWriteIsLost");
+            case RECOVERY_WAITS_FOR_PAUSE ->
+                recoversAfter(Kind.LOSE_ALL)
+                        .then(Kind.PAUSE_GROUP, 0, 42_000, 45_000, 20)
+                        .caughtBy("OperatorGoesFirst");
+            case NO_RECOVERY_IN_SHUTDOWN ->
+                recoversAfter(Kind.LOSE_ALL)
+                        .then(Kind.SHUT_DOWN, 0, 54_000, 59_000, 5)
+                        .caughtBy("OperatorGoesFirst");
+            case OPERATORS_RESTORE_GOES_FIRST ->
+                recoversAfter(Kind.LOSE_ALL)
+                        .then(Kind.CRASH, 2, 42_000, 42_001, 15)
+                        .then(Kind.RESTORE, 0, 42_000, 44_000, 2)
+                        .then(Kind.TERMINATE, 0, 49_000, 52_000)
+                        .caughtBy("OperatorGoesFirst");
+            case ONE_RECOVERY_AN_HOUR ->
+                recoversAfter(Kind.LOSE_ALL)
+                        .then(Kind.LOSE_ALL, 0, 100_000, 110_000)
+                        .nodes(1)
+                        .caughtBy("OneRecoveryAnHour");
+            case RECOVERY_READS_ALL_MEMBERS ->
+                then(Kind.SCALE_OUT, 0, 22_000, 23_000, 2)
+                        .then(Kind.FREEZE_ETCD, 2, 55_000, 55_001, 120)
+                        .then(Kind.DETACH, 2, 55_001, 55_002)
+                        .then(Kind.LOSE_ALL, 0, 55_002, 55_003)
+                        .nodes(2)
+                        .with(Option.RECOVERY, Option.SNAPSHOTS)
+                        .caughtBy("RecoveryLeavesNoMemberBehind");
+            case DIFFERING_DATA_IS_NOT_RECOVERED ->
+                pausedBefore(Kind.DIVERGE)
+                        .then(Kind.LOSE_MAJORITY, 1, 140_000, 150_000, 2)
+                        .with(Option.RECOVERY, Option.SNAPSHOTS)
+                        .caughtBy("NoDifferingDataIsRecovered");
+            case RECOVERY_NEEDS_RECENT_DATA ->
+                then(Kind.BUCKET_FAILS, 0, 20_000, 21_000, 80)
+                        .then(Kind.LOSE_ALL, 0, 95_000, 100_000)
+                        .nodes(1)
+                        .with(Option.RECOVERY, Option.RECORDING)
+                        .caughtBy("RecoveredDataIsRecent");
+            // The job then fails at its record, because a quorum that exists has no time of loss.
+            case RECOVERY_NEEDS_LOST_QUORUM ->
+                then(Kind.BREAK_SETUP, 0, 20_000, 21_000, 40)
+                        .nodes(1)
+                        .with(Option.RECOVERY, Option.SNAPSHOTS)
+                        .caughtBy("NoJobBreaks");
+            case SHUTTING_DOWN_IS_NOT_LOST ->
+                then(Kind.LOSE_MAJORITY_SLOWLY, 0, 20_000, 21_000, 90)
+                        .lastingLong()
+                        .with(Option.RECOVERY, Option.SNAPSHOTS)
+                        .caughtBy("OnlyATerminatedClusterIsRecovered");
+            case A_SIGN_NEEDS_ITS_REVISION ->
+                then(Kind.LOSE_ALL, 0, 45_000, 55_000)
+                        .nodes(1)
+                        .with(Option.RECOVERY, Option.SNAPSHOTS)
+                        .caughtBy("OnlyTheStatedSecondsAreLost");
+            case LOST_CLUSTER_IS_RECOVERED ->
+                recoversAfter(Kind.LOSE_ALL).nodes(1).caughtBy("LostClusterComesBack");
             case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };
@@ -268,6 +324,10 @@ public final class Mutant {
 
     private Mutant then(Kind kind, int who, long from, long to) {
         return then(kind, who, from, to, 1);
+    }
+
+    private Mutant recoversAfter(Kind loss) {
+        return then(loss, 0, 29_000, 30_000).with(Option.RECOVERY, Option.RECORDING);
     }
 
     private Mutant pausedBefore(Kind kind) {

@@ -41,7 +41,8 @@ public final class AutomaticRecoveries extends Invariant {
     /** The record has whole seconds. */
     private static final Duration ROUNDING = Duration.ofSeconds(1);
 
-    private record Begun(Recovery record, SimulatedInstance on, long at, Instant lastAcknowledged) {}
+    private record Begun(
+            Recovery record, SimulatedInstance on, long at, Instant lastAcknowledged, boolean knewThatItDiffers) {}
 
     private final Simulation world;
 
@@ -105,14 +106,14 @@ public final class AutomaticRecoveries extends Invariant {
                 .findFirst();
     }
 
-    Optional<SimulatedInstance> homeOf(Member member) {
+    private Optional<SimulatedInstance> homeOf(Member member) {
         return Optional.ofNullable(homes.get(member.id()))
                 .or(() -> member.peerUrls().stream()
                         .flatMap(url -> world.machineAt(world.resolve(url.host())).stream())
                         .findFirst());
     }
 
-    boolean isAutomatic(String cluster) {
+    private boolean isAutomatic(String cluster) {
         return begun.containsKey(cluster);
     }
 
@@ -137,7 +138,14 @@ public final class AutomaticRecoveries extends Invariant {
                         program + " replaces cluster " + it.cluster() + ", which could return: " + it.voters()));
         checkOperatorsTurn(program, observedAt);
         checkLastRecovery(program);
-        begun.put(tag.cluster(), new Begun(tag.recovery().get(), program.machine, world.time.now(), lastAcknowledged));
+        begun.put(
+                tag.cluster(),
+                new Begun(
+                        tag.recovery().get(),
+                        program.machine,
+                        world.time.now(),
+                        lastAcknowledged,
+                        program.jobPorts.knowsThatItDiffers()));
     }
 
     /** The tag is then written for a group that has changed. What the restore replaces is judged when it puts its data in place. */
@@ -225,6 +233,8 @@ public final class AutomaticRecoveries extends Invariant {
         for (Write lost : world.losses.missingIn(keys.values())) {
             Instant at = lost.receipt().orElseThrow().at();
             String lacks = "the recovery " + stated.describe() + ". It lacks " + lost;
+            detachedVoterWith(lost)
+                    .ifPresent(it -> fail("RecoveryLeavesNoMemberBehind", lacks + ", which " + it + " has"));
             requireOrder(stated.completeUntil(), at, error, "OnlyTheStatedSecondsAreLost", lacks);
             requireOrder(lost.sentAt(), stated.lostAt().plus(ROUNDING), error, "OnlyTheStatedSecondsAreLost", lacks);
             requireOrder(
@@ -234,12 +244,30 @@ public final class AutomaticRecoveries extends Invariant {
                     "RecoveredDataIsRecent",
                     lacks + ", and the cluster served until " + recovery.lastAcknowledged);
         }
-        if (data.wrongValues != 0 && stated.source() == Recovery.Source.MEMBER) {
-            boolean known = recovery.on.periodic().stream().anyMatch(it -> it.jobPorts.knowsThatItDiffers());
-            if (!world.excuses(Excuse.WRONG_VALUES_RESTORED, !known)) {
-                fail("NoDifferingDataIsRecovered", recovery.on + " recovers the wrong values of its member");
-            }
+        if (data.wrongValues != 0 && !world.excuses(Excuse.WRONG_VALUES_RESTORED, !isKnownToBeWrong(recovery, data))) {
+            fail("NoDifferingDataIsRecovered", recovery.on + " recovers values that are known to be wrong");
         }
+    }
+
+    private boolean isKnownToBeWrong(Begun recovery, DataDisk data) {
+        return recovery.record.source() == Recovery.Source.MEMBER
+                ? recovery.knewThatItDiffers
+                : newest.keySet().stream()
+                        .anyMatch(
+                                lost -> world.wrongSnapshots.wasExposedBefore("", lost, data.wrongValues, recovery.at));
+    }
+
+    /** {@link LossCostsSeconds} excuses a member outside the group. The recovery knows the members, and needs no such excuse. */
+    private Optional<SimulatedInstance> detachedVoterWith(Write write) {
+        return Stream.ofNullable(newest.get(write.cluster()))
+                .flatMap(entry -> entry.state().voters().stream())
+                .flatMap(voter -> homeOf(voter).stream())
+                .filter(it -> !it.inGroup && !it.state.terminal())
+                .filter(it -> it.hasData(data -> data.cluster.equals(write.cluster())
+                        && data.committed != null
+                        && data.committed.state().keys().revision()
+                                >= write.receipt().orElseThrow().revision()))
+                .findFirst();
     }
 
     private void requireOrder(Instant earlier, Instant later, Duration clockError, String invariant, String message) {

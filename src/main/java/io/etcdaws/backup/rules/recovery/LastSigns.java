@@ -49,8 +49,12 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
     /** The latest time before which this data has every acknowledged write. */
     Optional<Instant> completeUntil(DataVersion data) {
         return signs.stream()
-                .filter(it -> data.isOf(it.cluster()) && it.revision() <= data.revision())
+                .filter(it -> hasWritesBefore(it, data))
                 .map(SignOfLife::at)
                 .max(Instant::compareTo);
+    }
+
+    private static boolean hasWritesBefore(SignOfLife sign, DataVersion data) {
+        return data.isOf(sign.cluster()) && sign.revision() <= data.revision();
     }
 }

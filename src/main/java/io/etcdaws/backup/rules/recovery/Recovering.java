@@ -133,12 +133,19 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         if (!isDown(seen)) {
             return Optional.of(Problem.of("the group has no lost cluster"));
         }
-        if (seen.pause().isPresent()) {
-            return Optional.of(new Problem(seen.pause().get().describe(), Pause.TO_END));
-        }
-        if (seen.group().desiredCapacity() == 0) {
-            return Optional.of(Problem.of("the group is being shut down"));
-        }
+        return ofPause().or(this::ofShutdown).or(this::ofOperatorsRestore);
+    }
+
+    private Optional<Problem> ofPause() {
+        return seen.pause().map(it -> new Problem(it.describe(), Pause.TO_END));
+    }
+
+    private Optional<Problem> ofShutdown() {
+        return Optional.of(Problem.of("the group is being shut down"))
+                .filter(any -> seen.group().desiredCapacity() == 0);
+    }
+
+    private Optional<Problem> ofOperatorsRestore() {
         return restoringOn()
                 .filter(any -> tag().recovery().isEmpty())
                 .map(on -> Problem.of("an operator has begun a restore on " + on));
@@ -155,14 +162,18 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
             return byHand(
                     "it finds no recent sign of life of the cluster, so its members and its last write are not known");
         }
-        Optional<Recovery> recent = tag().recovery()
-                .filter(it -> tag().names(lost.get()) && now.isBefore(it.at().plus(BETWEEN_RECOVERIES)));
-        if (recent.isPresent()) {
-            return byHand("the lost cluster itself came from an automatic recovery at "
-                    + recent.get().at());
-        }
-        if (!seen.clusters().ids().stream().allMatch(lost.get()::equals)) {
-            return byHand("a node has the data of another cluster than " + lost.get());
+        return ofLastRecovery(lost.get()).or(() -> ofQuorum(lost.get()));
+    }
+
+    private Optional<Problem> ofLastRecovery(ClusterId lost) {
+        return tag().recovery()
+                .filter(it -> tag().names(lost) && now.isBefore(it.at().plus(BETWEEN_RECOVERIES)))
+                .flatMap(it -> byHand("the lost cluster itself came from an automatic recovery at " + it.at()));
+    }
+
+    private Optional<Problem> ofQuorum(ClusterId lost) {
+        if (!seen.clusters().ids().stream().allMatch(lost::equals)) {
+            return byHand("a node has the data of another cluster than " + lost);
         }
         return memberLists()
                 .filter(members -> !ended.endQuorumOf(members))

@@ -43,11 +43,15 @@ public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> compl
                         .orElse(now);
                 times.merge(instance.id(), at, BinaryOperator.minBy(Instant::compareTo));
             }
-            if (instance.state() == InstanceState.TERMINATED) {
+            if (isTerminated(instance)) {
                 terminated.add(instance.id());
             }
         }
         return new Terminations(times, terminated);
+    }
+
+    private static boolean isTerminated(Instance instance) {
+        return instance.state() == InstanceState.TERMINATED;
     }
 
     boolean has(Seat seat) {
