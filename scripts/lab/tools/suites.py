@@ -109,7 +109,7 @@ ALL = [
     slow_unit_tests("seeds-of-data", "membership backup", SEEDS_OF_DATA),
     slow_unit_tests("mutants", "membership backup maintenance", MUTANTS),
     slow_unit_tests("slow-unit", "membership backup maintenance node", ["*Test", *(f"!{name}" for name in SEEDS + SEEDS_OF_DATA + MUTANTS)]),
-    python("node-scripts", "node", "released_node node_formats setup old_commands reports package", needs_root=True),
+    python("node-scripts", "node", "released_node node_formats setup old_commands single_sign_on reports package", needs_root=True),
     python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check settings_check policies stack_formats lint"),
     python("permissions", "deploy membership backup", "permissions"),
     python("page", "health sandbox", "page monitoring sandbox"),

@@ -57,3 +57,7 @@
 # The credentials chain looks for these, for the roles of profiles and web identities.
 -keep class software.amazon.awssdk.services.sts.internal.StsProfileCredentialsProviderFactory { *; }
 -keep class software.amazon.awssdk.services.sts.internal.StsWebIdentityCredentialsProviderFactory { *; }
+
+# It looks for these for a profile with single sign-on.
+-keep class software.amazon.awssdk.services.sso.auth.SsoProfileCredentialsProviderFactory { *; }
+-keep class software.amazon.awssdk.services.ssooidc.SsoOidcProfileTokenProviderFactory { *; }

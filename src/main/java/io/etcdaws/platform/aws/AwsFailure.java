@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -70,6 +71,9 @@ public final class AwsFailure extends RuntimeException {
             "RequestTimeoutException",
             "ResourceInUse",
             "ScalingActivityInProgress");
+
+    /** The ways in which the SDK says that a profile with single sign-on has failed. */
+    private static final Pattern SINGLE_SIGN_ON = Pattern.compile("(?i)\\bsso|token is expired");
 
     private final Kind kind;
     private final boolean retryable;
@@ -180,9 +184,11 @@ public final class AwsFailure extends RuntimeException {
 
     /** Retryable, because the credentials of a new instance may arrive a few seconds late. */
     private static AwsFailure noCredentials(String action, String reason, Throwable cause) {
-        String message = "cannot call " + action + ": " + reason
-                + ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
-                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+        String advice = SINGLE_SIGN_ON.matcher(reason).find()
+                ? ". If your single sign-on (SSO) has expired, log in again with the AWS CLI"
+                : ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
+                        + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+        String message = "cannot call " + action + ": " + reason + advice;
         return new AwsFailure(Kind.NO_CREDENTIALS, message, true, cause);
     }
 

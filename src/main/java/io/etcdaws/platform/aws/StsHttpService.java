@@ -11,13 +11,13 @@ import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.utils.AttributeMap;
 
 /**
- * Gives the credentials chain our HTTP client, so that its calls of STS use the same proxy and authorities as all others. The chain
+ * Gives the credentials chain our HTTP client, so that its calls of STS and SSO use the same proxy and authorities as all others. The chain
  * accepts no client as an argument: it loads this service while it searches for credentials.
  */
 public final class StsHttpService implements SdkHttpService {
     private static final ThreadLocal<PekkoSdkHttpClient> OF_SEARCH = new ThreadLocal<>();
 
-    /** Runs a search for credentials. The STS clients that it creates use this HTTP client. */
+    /** Runs a search for credentials. The clients that it creates use this HTTP client. */
     static <T> T using(PekkoSdkHttpClient http, Supplier<T> search) {
         OF_SEARCH.set(http);
         try {
