@@ -59,6 +59,6 @@ show_cost() {
             if (!count) exit
             printf "The stack costs roughly $%.0f a month%s (%s):\n", total, unknown, prices
             for (at = 1; at <= count; at++) printf "  %5s  %s\n", sprintf("$%.0f", sum[names[at]]), names[at]
-            print "Traffic, stored backups and taxes are extra. Most other regions cost more."
+            print "Traffic, taxes, and the storage and upload parts of large backups are extra. Most other regions cost more."
         }'
 }
