@@ -19,6 +19,10 @@ from test_templates import TEMPLATES, Rendering, Template
 
 BUCKET = "AWS::S3::Bucket"
 UPDATABLE = ("CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE", "IMPORT_COMPLETE", "IMPORT_ROLLBACK_COMPLETE")
+EARLY_VALIDATION = (
+    "The following hook(s)/validation failed: [AWS::EarlyValidation::ResourceExistenceCheck]."
+    " To troubleshoot Early Validation errors, use the DescribeEvents API for detailed failure information."
+)
 
 
 def name_of(body: str) -> str:
@@ -54,6 +58,7 @@ class Failure:
     resource: str
     reason: str
     console: str = ""  # of each instance that the resource launches
+    launch: str = ""  # why a group launches no instance
 
 
 class StackServer(AccountServer):
@@ -66,6 +71,8 @@ class StackServer(AccountServer):
         self.operation: Iterator[None] = iter(())
         self.failure: Failure | None = None
         self.undeletable: dict[str, str] = {}  # the reason for each such resource
+        self.invalid: list[Answer] = []  # the events with which change sets fail their early validation
+        self.activities: list[Answer] = []
         self.snapshots: list[str] = []
         self.imports: dict[str, list[str]] = {}  # the stacks that import each export
         self.stale_reads = 0  # how often DescribeStacks still shows the earlier state after a change has begun
@@ -125,9 +132,28 @@ class StackServer(AccountServer):
 
     def describe_change_set(self, form: Form) -> Answer:
         found = self.change_sets[form["ChangeSetName"]]
+        if self.invalid:
+            return {"Status": "FAILED", "ExecutionStatus": "UNAVAILABLE", "StatusReason": EARLY_VALIDATION}
         action = "Add" if found["kind"] == "CREATE" else "Modify"
         changes = [{"Action": action, "LogicalResourceId": name, "ResourceType": each["Type"]} for name, each in found["rendering"].resources.items()]
         return {"Status": "CREATE_COMPLETE", "ExecutionStatus": found["execution"], "CreationTime": found["time"], "Changes": [{"ResourceChange": change} for change in changes]}
+
+    def describe_events(self, form: Form) -> Answer:
+        if form["ChangeSetName"] not in self.change_sets:
+            raise Refusal("ChangeSetNotFound", f"ChangeSet [{form['ChangeSetName']}] does not exist")
+        errors = [{"EventType": "VALIDATION_ERROR", "ValidationStatus": "FAILED", "ValidationFailureMode": "FAIL"} | each for each in self.invalid]
+        return {"OperationEvents": [{"EventType": "STACK_EVENT", "OperationType": "CREATE_CHANGESET", "OperationStatus": "FAILED"}, *errors]}
+
+    def delete_change_set(self, form: Form) -> Answer:
+        del self.change_sets[form["ChangeSetName"]]
+        return {}
+
+    def fail_launch(self, group: str, message: str) -> None:
+        description = f"Launching a new EC2 instance.  Status Reason: {message}"
+        self.activities.append({"AutoScalingGroupName": group, "StartTime": self.now(), "StatusCode": "Failed", "Description": description, "StatusMessage": message})
+
+    def describe_scaling_activities(self, form: Form) -> Answer:
+        return {"Activities": [each for each in self.activities[::-1] if each["AutoScalingGroupName"] == form["AutoScalingGroupName"]]}
 
     def execute_change_set(self, form: Form) -> Answer:
         self.operation = self.execute(self.stack(form["StackName"]), self.change_sets[form["ChangeSetName"]])
@@ -174,7 +200,7 @@ class StackServer(AccountServer):
         self.enter(stack, f"{kind}_IN_PROGRESS", "User Initiated")
         yield
         yield
-        if self.apply(stack, kind, rendering, failure):
+        if (yield from self.apply(stack, kind, rendering, failure)):
             return
         assert failure
         self.enter(stack, "ROLLBACK_IN_PROGRESS" if kind == "CREATE" else "UPDATE_ROLLBACK_IN_PROGRESS", "Rollback requested by user.")
@@ -187,7 +213,7 @@ class StackServer(AccountServer):
         else:
             self.enter(stack, "UPDATE_ROLLBACK_FAILED")
 
-    def apply(self, stack: Stack, kind: str, rendering: Rendering, failure: Failure | None, path: str = "") -> bool:
+    def apply(self, stack: Stack, kind: str, rendering: Rendering, failure: Failure | None, path: str = "") -> Generator[None, None, bool]:
         stack.rendering = rendering
         for name, definition in rendering.resources.items():
             if name not in stack.resources:
@@ -205,10 +231,14 @@ class StackServer(AccountServer):
             if definition["Type"] == GROUP:
                 self.empty_groups.discard(stack.name)
                 for _ in range(int(definition["Properties"]["DesiredCapacity"]) if kind == "CREATE" else bool(reason)):
-                    self.launch(stack.name)
+                    if failure and reason and failure.launch:
+                        self.fail_launch(stack.name, failure.launch)
+                        yield
+                    else:
+                        self.launch(stack.name)
             if definition["Type"] == STACK:
                 nested, properties = self.stack(resource["PhysicalResourceId"]), definition["Properties"]
-                if not self.apply(nested, kind, Rendering(Template(Path(properties["TemplateURL"]).stem), properties["Parameters"]), failure, f"{name}/"):
+                if not (yield from self.apply(nested, kind, Rendering(Template(Path(properties["TemplateURL"]).stem), properties["Parameters"]), failure, f"{name}/")):
                     reason = f"Embedded stack {nested.id} was not successfully {kind.lower()}d"
             if reason:
                 self.report(stack, resource, f"{kind}_FAILED", reason)

@@ -59,6 +59,31 @@ class FailureTest(OperatorTest):
         self.assertNotIn("an earlier update", said)
         self.assertNotRegex(self.calls.read_text(), "delete-")
 
+    def test_whyNoInstanceLaunchesIsShownDuringTheWaitAndAtItsEnd(self) -> None:
+        self.aws.fail_launch("etcd-Peers-2", "long ago")
+        for template, resource, message, advice in (
+            ("quickstart", "Peers/Group", "You have requested more vCPU capacity than your current vCPU limit of 5 allows", "Service Quotas"),
+            ("etcd-peers", "Group", "We currently do not have sufficient t3.medium capacity in the Availability Zone you requested", "InstanceType"),
+            ("etcd-peers", "Group", "Your account is currently being verified. Verification normally takes less than 2 hours", "four hours"),
+        ):
+            self.aws.failure = Failure(resource, "Received 0 SUCCESS signal(s) out of 3", launch=message)
+            said = self.deploy_stack(template, code=1)
+            waiting, rest = said.split("Group  CREATE_FAILED")
+            for part in (waiting, rest.split("the first failure")[1]):
+                self.assertRegex(part, f"cannot launch an instance: {message}\n  To fix: .*{advice}")
+                self.assertEqual(1, part.count("cannot launch"), part)
+            self.assertNotRegex(said, "long ago|no node has left")
+
+    def test_anEarlyValidationNamesTheResourceOrKeepsTheChangeSet(self) -> None:
+        exists = "Resource of type 'AWS::Logs::LogGroup' with identifier '/etcd-aws/etcd' already exists."
+        self.aws.invalid = [{"LogicalResourceId": "AuditLog", "ResourceType": "AWS::Logs::LogGroup", "ValidationPath": "/Resources/AuditLog", "ValidationStatusReason": exists}]
+        self.assertIn(f"AuditLog (AWS::Logs::LogGroup) at /Resources/AuditLog: {exists}\n", self.deploy_stack("etcd-peers", code=1))
+        self.assertEqual({}, self.aws.change_sets)
+        self.aws.denied = ["cloudformation:DescribeEvents"]
+        said = self.deploy_stack("etcd-peers", code=1)
+        (kept,) = self.aws.change_sets
+        self.assertIn(f"the change set {kept}, which still exists", said)
+
 
 class StatusTest(OperatorTest):
     def test_everyStatusHasItsAnswerAndOnlyARolledBackCreationIsDeleted(self) -> None:

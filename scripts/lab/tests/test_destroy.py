@@ -20,7 +20,7 @@ FIRST = "i-00000000000000000"
 class DestroyTest(OperatorTest):
     def create(self, template: str = "etcd-peers", root: Path = ROOT, records: bool = True, **parameters: str) -> Stack:
         stack = self.aws.add_stack("etcd", "CREATE_IN_PROGRESS")
-        self.aws.apply(stack, "CREATE", Rendering(template_in(root, template), REQUIRED | parameters), None)
+        list(self.aws.apply(stack, "CREATE", Rendering(template_in(root, template), REQUIRED | parameters), None))
         (members,) = (each for each in self.aws.stacks if each.has("NodeRole"))
         self.aws.clusters[members.name] = "c1"
         for bucket in self.buckets():

@@ -9,7 +9,7 @@ readonly SETUP_FAILED="etcd-aws: setup failed: "
 readonly NESTED=AWS::CloudFormation::Stack
 
 # $work/events has a line for each event of this change: time, stack, resource, type, status, physical id and reason.
-since="" node_reason="" told_of_hook=""
+since="" node_reason="" launch_failures="" told_of_hook=""
 
 events_of() { # STACK
     aws cloudformation describe-stack-events --stack-name "$1" --max-items 300 --output text --query "StackEvents[].[Timestamp, StackName,
@@ -75,6 +75,41 @@ find_node_reason() {
     done
 }
 
+unfinished_groups() {
+    awk -F '\t' '$4 == "AWS::AutoScaling::AutoScalingGroup" && $5 ~ /^(CREATE|UPDATE)_/ && $6 != "-" { last[$6] = $5 }
+        END { for (group in last) if (last[group] !~ /COMPLETE/) print group }' "$work/events"
+}
+
+# The group also lists the activities of an earlier attempt. Oldest first.
+launch_failures_of() { # GROUP
+    aws autoscaling describe-scaling-activities --auto-scaling-group-name "$1" --include-deleted-groups --max-items 20 --output text \
+        --query "Activities[?(StatusCode=='Failed' || StatusCode=='Cancelled') && starts_with(Description, 'Launching')].[StartTime, StatusMessage]" 2>/dev/null |
+        awk -F '\t' -v since="$since" 'NF >= 2 && substr($1, 1, 19) >= since' | LC_ALL=C sort | cut -f 2-
+}
+
+launch_advice() { # MESSAGE
+    case $1 in
+        *PendingVerification* | *"being verified"* | *"being validated"*) echo "AWS is still verifying your account, which can take four hours. Wait for its e-mail" ;;
+        *"vCPU limit"* | *LimitExceeded* | *quota*) echo "request a higher quota in the console of Service Quotas, or end other instances" ;;
+        *sufficient*apacity*) echo "choose another type with --parameter InstanceType=TYPE, or try again later" ;;
+    esac
+}
+
+# CloudFormation only waits for a signal, and never learns why no instance sends one.
+show_launch_failures() {
+    local group message advice
+    for group in $(unfinished_groups); do
+        while read -r message; do
+            advice=$(launch_advice "$message")
+            message="group $group cannot launch an instance: $message${advice:+$'\n'  To fix: $advice}"
+            [[ $launch_failures != *"$message"* ]] || continue
+            echo "$message"
+            if [[ -z $launch_failures ]]; then echo "the group keeps trying until CloudFormation's time limit ends the change"; fi
+            launch_failures+=$message$'\n'
+        done < <(launch_failures_of "$group")
+    done
+}
+
 pause_in_change() {
     if [[ $status == ROLLBACK_IN_PROGRESS && -n $(failed_group) && -z $told_of_hook ]]; then
         told_of_hook=yes
@@ -99,6 +134,7 @@ follow_stack() { # START PAUSE [CHANGE-SET]: CloudFormation's time before the ch
         if read_status; then
             failed_reads=0
             show_new_events
+            show_launch_failures
             find_node_reason
             if [[ $status == *_IN_PROGRESS ]]; then
                 stale_reads=0
@@ -133,7 +169,8 @@ explain_failure() {
     is_empty || is_updatable || advice=$(next_step)
     {
         show_first_failure
-        if [[ -n $(failed_group) ]]; then
+        printf %s "$launch_failures"
+        if [[ -n $(failed_group) && (-n $node_reason || -z $launch_failures) ]]; then
             echo "${node_reason:-no node has left a reason in its console output or its log. Check that instances start, and that they reach AWS}"
         fi
     } >&2

@@ -63,6 +63,13 @@ prepare_stack() {
     check_quorum
 }
 
+# The reason of the change set names no resource. Fails if the events name none either.
+show_validation_errors() { # CHANGE-SET
+    aws cloudformation describe-events --stack-name "$stack" --change-set-name "$1" --output text --query "OperationEvents[?EventType=='VALIDATION_ERROR']
+        .[LogicalResourceId, ResourceType, ValidationPath || '-', ValidationFailureMode, ValidationStatusReason]" |
+        awk -F '\t' 'NF >= 5 { found = 1; print ($4 == "WARN" ? "warning: " : "") $1 " (" $2 ")" ($3 == "-" ? "" : " at " $3) ": " $5 } END { exit !found }'
+}
+
 apply_stack() {
     local change_set parameters reason start
     template_option=(--template-body "file://$template")
@@ -75,6 +82,9 @@ apply_stack() {
         --tags "Key=etcd-aws:stack,Value=$stack" >/dev/null || fail 1 "CloudFormation refused the change set, for the reason above"
     if ! aws cloudformation wait change-set-create-complete --stack-name "$stack" --change-set-name "$change_set"; then
         reason=$(aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --query StatusReason --output text)
+        if [[ $reason == *EarlyValidation* ]] && ! show_validation_errors "$change_set" >&2; then
+            fail 1 "the change set failed: $reason"$'\n'"cannot read which resource is wrong: that requires cloudformation:DescribeEvents, and an AWS CLI of November 2025 or later. The console shows it in the change set $change_set, which still exists"
+        fi
         aws cloudformation delete-change-set --stack-name "$stack" --change-set-name "$change_set" || true
         if [[ $reason == *"didn't contain changes"* || $reason == *"No updates are to be performed"* ]]; then
             echo "nothing to change"
