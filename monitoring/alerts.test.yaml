@@ -123,6 +123,16 @@ tests:
       - { expr: *firing, eval_time: 20m, exp_samples: [{ labels: '{alertname="EtcdDataDiffers"}', value: 1 }] }
       - { expr: *firing, eval_time: 30m, exp_samples: [] }
 
+  - name: the cluster restored itself in the tenth minute
+    interval: 1m
+    input_series:
+      - *ready
+      - { series: 'etcd_aws_last_automatic_recovery_timestamp_seconds{group="etcd", instance="i-1"}', values: _x11 600x200 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 9m, exp_samples: [] }
+      - { expr: *firing, eval_time: 189m, exp_samples: [{ labels: '{alertname="EtcdRecoveredAutomatically"}', value: 1 }] }
+      - { expr: *firing, eval_time: 191m, exp_samples: [] }
+
   - name: a certificate expires in 20 days
     interval: 1m
     input_series:

@@ -73,6 +73,15 @@ groups:
             Run etcd-aws doctor to see whether that is over.
           runbook_url: docs/runbooks.md#the-data-of-a-member-differs
 
+      - alert: EtcdRecoveredAutomatically
+        expr: time() - max by (group) (etcd_aws_last_automatic_recovery_timestamp_seconds) < 3 * 3600
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            The etcd cluster {{ $labels.group }} was lost, and has restored itself. Old locks and leader keys have returned.
+            etcd-aws status says which writes may be lost.
+          runbook_url: docs/recovery.md#after-a-recovery
+
       - alert: EtcdSnapshotTooOld
         # The condition adapts to the configured interval. The age also counts if nobody updates the condition any more:
         # raise it if snapshot.interval is a day or longer.

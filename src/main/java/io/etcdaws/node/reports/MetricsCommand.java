@@ -34,7 +34,7 @@ public final class MetricsCommand implements Change<MetricsCommand.Plan> {
                         "Asks periodic mode (ETCD_AWS_MANAGEMENT_ADDRESS, default 127.0.0.1:2378) and etcd"
                                 + " (ETCD_LISTEN_METRICS_URLS, default http://127.0.0.1:2381). The namespace is etcd-aws, and the"
                                 + " dimension Group is ETCD_AWS_GROUP_NAME.",
-                        "Ready, HasLeader, Converged, BackedUp and DataDiffers are 0 or 1. Recovered is 1 for an hour after an automatic recovery."
+                        "Ready, HasLeader, Converged, BackedUp and DataDiffers are 0 or 1. Recovered is 1 for three hours after an automatic recovery."
                                 + " With TLS, CertificateDays is the days until the"
                                 + " first certificate expires. DatabaseUsed is the part of etcd's quota that its database has used, in percent."
                                 + " DataVolumeUsed is the used part of the file system of ETCD_AWS_ETCD_DATA_DIR (default /var/lib/etcd), in percent.",

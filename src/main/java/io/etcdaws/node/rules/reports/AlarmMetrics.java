@@ -13,8 +13,8 @@ public final class AlarmMetrics {
     /** Converged drops to 0 only after this time. A normal replacement is faster. */
     private static final Duration CONVERGED_WITHIN = Duration.ofMinutes(2);
 
-    /** Recovered is 1 for this time after an automatic recovery. */
-    private static final Duration RECOVERY_REPORTED = Duration.ofHours(1);
+    /** Recovered is 1 for this time after an automatic recovery has begun. A large restore uses up a part of it. */
+    private static final Duration RECOVERY_REPORTED = Duration.ofHours(3);
 
     private static final String BACKUP_CONDITIONS =
             "etcd_aws_condition\\{kind=\"(no_backups|backups_failing|drill_failed|drill_skipped|recording_behind|recording_gap)\"\\}";

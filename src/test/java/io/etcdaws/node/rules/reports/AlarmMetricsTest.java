@@ -65,8 +65,8 @@ class AlarmMetricsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.800000005E9, 1", "1.799996401E9, 1", "1.7999964E9, 0", "0.0,"})
-    void anAutomaticRecoveryIsReportedForAnHour(String time, Long recovered) {
+    @CsvSource({"1.800000005E9, 1", "1.799989201E9, 1", "1.7999892E9, 0", "0.0,"})
+    void anAutomaticRecoveryIsReportedForThreeHours(String time, Long recovered) {
         assertEquals(
                 recovered,
                 ofEtcdAws("etcd_aws_last_automatic_recovery_timestamp_seconds " + time)
