@@ -24,7 +24,7 @@ check_settings() {
     fi
     tar -xzOf "$archive" --wildcards '*/etcd' >"$work/program" || fail 1 "there is no etcd in $(value EtcdUrl); nothing was changed"
     if ! run_program setup for-deploy --settings="$settings" --etcd-program "$work/program" 2>"$work/error"; then
-        sed 's/^etcd-aws[a-z -]*: //; /for-deploy --help/d' "$work/error" >&2
+        sed 's/^etcd-aws: //; s/ (see etcd-aws setup for-deploy --help)//' "$work/error" >&2
         fail 2 "refused the parameter Settings, for the reason above; nothing was changed"
     fi
 }
