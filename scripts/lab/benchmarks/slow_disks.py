@@ -48,6 +48,8 @@ class SlowDisks:
                 stack.enter_context(load.sending())
             with self.proxy.slow_disks(members, delay):
                 time.sleep(FAULT_SECONDS)
+            for load in itertools.chain(*loads.values()):  # all at once, so that they have sent the same requests
+                load.ended.set()
         for kind, (ours, unchecked) in loads.items():
             noise = 2 * math.sqrt(unchecked.failed)
             detail = f"of {len(ours.results)}; without checks {unchecked.failed} of {len(unchecked.results)}"

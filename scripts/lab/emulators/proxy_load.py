@@ -26,6 +26,9 @@ class Load:
         self.tls.load_cert_chain(proxy.client)
         self.idle: collections.deque[http.client.HTTPSConnection] = collections.deque()
         self.results: list[bool] = []
+        self.ended = threading.Event()
+        for _ in range(KEPT_CONNECTIONS if keeps else 0):
+            assert self.send(self.open(), "/v3/kv/range"), "etcd answers through the proxy"
 
     @property
     def failed(self) -> int:
@@ -59,14 +62,11 @@ class Load:
     @contextlib.contextmanager
     def sending(self) -> Iterator[None]:
         """At its end, it waits for the requests that are under way."""
-        for _ in range(KEPT_CONNECTIONS if self.keeps else 0):
-            assert self.send(self.open(), "/v3/kv/range"), "etcd answers through the proxy"
-        ended = threading.Event()
 
         def send_all() -> None:
             with ThreadPoolExecutor(int(REQUESTS_PER_SECOND * (self.deadline + 1))) as senders:
                 for path in itertools.cycle(("/v3/kv/put", "/v3/kv/range") if self.keeps else ("/v3/kv/put",)):
-                    if ended.wait(1 / REQUESTS_PER_SECOND):
+                    if self.ended.wait(1 / REQUESTS_PER_SECOND):
                         return
                     senders.submit(self.send, self.take(), path).add_done_callback(lambda sent: self.results.append(sent.result()))
 
@@ -75,7 +75,7 @@ class Load:
         try:
             yield
         finally:
-            ended.set()
+            self.ended.set()
             thread.join()
             for connection in self.idle:
                 connection.close()
