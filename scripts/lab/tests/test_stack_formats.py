@@ -223,7 +223,7 @@ class DeployTest(DirectoryTest):
     def test_aStackOfFormat2KeepsEveryValue(self) -> None:
         old = self.create(FORMAT_2, "etcd-peers", LoadBalancer="yes")
         new = self.update(FORMAT_2, "etcd-peers", old, ClusterSize="5")
-        added = {"SystemVolumeSize": "10", "SnapshotVersionDays": "14", "RestoreAcceptDataLoss": "no"}
+        added = {"SystemVolumeSize": "10", "SnapshotVersionDays": "14", "RestoreAcceptDataLoss": "no", "AutomaticRecovery": "no"}
         self.assertEqual(old.values | {"ClusterSize": "5"} | added, {key: value for key, value in new.values.items() if key in old.values or value})
         self.assertIn("would replace its security groups", self.refused("etcd-peers", StackFormat="1"))
         self.assertIn("only for stacks of format 1", self.refused("etcd-peers", TlsAuthoritySource="none"))
