@@ -162,7 +162,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
             return byHand(
                     "it finds no recent sign of life of the cluster, so its members and its last write are not known");
         }
-        return ofLastRecovery(lost.get()).or(() -> ofQuorum(lost.get()));
+        return ofQuorum(lost.get()).or(() -> ofLastRecovery(lost.get()));
     }
 
     private Optional<Problem> ofLastRecovery(ClusterId lost) {

@@ -338,6 +338,15 @@ class RecoveringTest {
     }
 
     @Test
+    void doesNotCallARecoveredClusterLostWhileItsQuorumMayReturn() {
+        survives(1, 100);
+        terminate(8, 2);
+        tag = tag.withRecovery(recoveredBefore(60));
+
+        assertWaits("may get its quorum back");
+    }
+
+    @Test
     void neverTakesOverTheRestoreOfAnOperator() {
         loseAll(8);
         backup(100);
