@@ -92,7 +92,7 @@ final class ModelRegressionSimulationTest {
 
     @Test
     void anInterruptionDuringTheReplacementOfARootVolumeIsExcused() {
-        KeptSchedule.of(3, 3, Version.V3_4, 65_000, Option.HOOKS)
+        KeptSchedule.of(70, 3, Version.V3_4, 65_000, Option.HOOKS)
                 .at(8_511, Kind.GIVE_UP, 2, 22)
                 .at(22_683, Kind.GIVE_UP, 1, 13)
                 .at(27_341, Kind.REPLACE_ROOT_VOLUMES, 1, 31)
@@ -174,7 +174,7 @@ final class ModelRegressionSimulationTest {
 
     @Test
     void dataThatIsSetAsideJustAfterACancelledRestoreIsExcused() {
-        KeptSchedule.of(-7584910331476413947L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
+        KeptSchedule.of(-7584910331476413932L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
                 .at(8_150, Kind.RESTORE, 0, 19)
                 .at(23_554, Kind.OPERATOR_HOST, 1, 38)
                 .at(26_951, Kind.SPOIL_DURING_REPLACEMENT, 2, 18)

@@ -452,7 +452,7 @@ final class RegressionSimulationTest {
     @Test
     void aReplayBeginsWithAnEarlierSnapshotOfTheSameRevision() {
         KeptSchedule.of(
-                        -556183751373583710L,
+                        -556183751373583691L,
                         6,
                         Version.V3_4,
                         120_000,
@@ -542,7 +542,7 @@ final class RegressionSimulationTest {
     @Test
     void aSnapshotOfTheReplacedClusterFromTheFutureDoesNotHideTheNextCluster() {
         KeptSchedule.of(
-                        -3383417745570463521L,
+                        -3383417745570463499L,
                         3,
                         Version.V3_4,
                         120_000,
