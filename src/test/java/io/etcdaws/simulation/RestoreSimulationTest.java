@@ -66,8 +66,9 @@ final class RestoreSimulationTest {
         List<String> lines = answers(List.of(
                 new Step(30_000, Kind.TERMINATE, 1, 1),
                 new Step(30_000, Kind.TERMINATE, 1, 1),
-                new Step(40_000, Kind.RESTORE, 0, 2),
-                new Step(50_000, Kind.CLOCK_JUMP, 0, jump)));
+                new Step(35_000, Kind.FORGET_TERMINATED, 0, 1),
+                new Step(44_000, Kind.RESTORE, 0, 2),
+                new Step(54_000, Kind.CLOCK_JUMP, 0, jump)));
         double waited = secondOf("The data is restored", lines) - secondOf("in case the old cluster recovers", lines);
         assertTrue(waited >= 15 && waited < 30, waited + " s");
     }

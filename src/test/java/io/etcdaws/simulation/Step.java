@@ -207,7 +207,7 @@ public record Step(long at, Kind kind, int who, int amount) {
         /** The group is deleted with its instances and its tag, and created again. Only a group that begins with a backup gets this. */
         REPLACE_GROUP,
 
-        // Only groups with automatic recovery get these.
+        // Of the random schedules, only those with automatic recovery get these.
 
         /** EC2 terminates most instances, and they are shutting down for that many seconds. */
         LOSE_MAJORITY_SLOWLY,

@@ -310,6 +310,7 @@ abstract class SimulatedPorts
                         id -> id,
                         id -> world.aws
                                 .machine(id)
+                                .filter(it -> !it.forgotten)
                                 .map(it -> AwsModel.instance(it, Optional.empty()))
                                 .orElseGet(() -> Instance.notFound(id))));
     }
