@@ -2,7 +2,7 @@
 # The part of deploy that checks the settings of etcd-aws and etcd. With a wrong one, a new node would fail, and the update only later.
 # shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
 
-# A stack without the parameter has a bundle that is as old as its template.
+# A stack without the parameter has an old bundle. One whose template was updated without a new bundle is not recognized.
 require_bundle_for() { # PARAMETER
     [[ $type == UPDATE && -z ${existing[$1]+set} && -z $bundle_file ]] && ! differs BundleSha256 || return 0
     fail 1 "the nodes of stack $stack have a version of etcd-aws that is too old for $1. Run deploy bundle FILE, and add --upload s3://BUCKET/PREFIX --bundle FILE; nothing was changed"

@@ -1,6 +1,8 @@
 package io.etcdaws.node.rules.setup;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** What the templates' parameter {@code Settings} may contain. A rolling update gives it to one new node after another. */
 final class StackSettings {
@@ -19,6 +21,11 @@ final class StackSettings {
     /** The stack's checks, permissions or volumes depend on these. */
     private static final String WITH_PARAMETER =
             "ETCD_QUOTA_BACKEND_BYTES|ETCD_AWS_SNAPSHOT_LOCATION|ETCD_AWS_BOOTSTRAP_(RESTORE_FROM|ACCEPT_DATA_LOSS)";
+
+    /** The addresses at which the stack and its load balancer check a node. */
+    private static final Map<String, List<String>> ASKED_BY_THE_STACK = Map.of(
+            "ETCD_AWS_MANAGEMENT_ADDRESS", List.of("127.0.0.1:2378", "0.0.0.0:2378"),
+            "ETCD_LISTEN_METRICS_URLS", List.of("http://0.0.0.0:2381"));
 
     private StackSettings() {}
 
@@ -46,6 +53,11 @@ final class StackSettings {
             throw new IllegalArgumentException(
                     name
                             + " is managed by etcd-aws, and a node with another value could not join the cluster. Leave it out");
+        }
+        List<String> allowed = ASKED_BY_THE_STACK.getOrDefault(name, List.of(parts[1]));
+        if (!allowed.contains(parts[1])) {
+            throw new IllegalArgumentException(name + " must be " + String.join(" or ", allowed)
+                    + ", because the stack asks there whether a node is ready");
         }
         if (name.matches(WITH_PARAMETER)) {
             throw new IllegalArgumentException(

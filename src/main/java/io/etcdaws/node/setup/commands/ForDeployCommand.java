@@ -55,10 +55,6 @@ public final class ForDeployCommand implements Query {
         Map<String, String> environment = new HashMap<>(options.settings());
         environment.keySet().removeIf(name -> name.matches(OF_THE_NODE));
         Settings settings = Settings.load(PERIODIC, environment);
-        if (settings.managementAddress().isEmpty()) {
-            throw new Misuse(
-                    "ETCD_AWS_MANAGEMENT_ADDRESS must not be off, because the stack asks it whether a node is ready");
-        }
         List<String> warnings = new ArrayList<>(settings.warnings());
         if (!options.etcdSettings().isEmpty()) {
             EtcdHelp help = helpIn(session.invocation().value(ETCD));

@@ -62,7 +62,9 @@ class ForDeployCommandTest {
             ETCD_AWS_CHANGES_INTERVAL=500ms          | a second or more
             ETCD_AWS_MEMBERSHIP_LEARNER_TIMEOUT=soon | learner-timeout
             ETCD_AWS_AWS_SCAN_MAX_AGE=1m             | shorter than membership.confirm-after
-            ETCD_AWS_MANAGEMENT_ADDRESS=off          | must not be off
+            ETCD_AWS_MANAGEMENT_ADDRESS=off          | must be 127.0.0.1:2378 or 0.0.0.0:2378
+            ETCD_AWS_MANAGEMENT_ADDRESS=127.0.0.1:90 | must be 127.0.0.1:2378 or 0.0.0.0:2378
+            ETCD_LISTEN_METRICS_URLS=http://[::]:9   | must be http://0.0.0.0:2381
             ETCD_AWS_CHANGES_RETENTION=3 days        | must be NAME=VALUE
             JVM_OPTIONS="-a                          | a quote is not closed
             ETCD_FEATURE_GATES=a,ETCD_PRE_VOTE=true  | includes the next setting
