@@ -38,7 +38,7 @@ public record ClusterTag(
     private static final Pattern ID = Pattern.compile("[0-9a-f]{1,16}");
     private static final Pattern WORD = Pattern.compile("[A-Za-z0-9]+");
 
-    /** Marks a later format, see docs/formats.md. */
+    /** Marks a later format, see docs/maintainers/formats.md. */
     private static final Pattern VERSION = Pattern.compile("(^|\\s)v[0-9]+(\\s|$)");
 
     /** Text with an id, or with one of the words that a tag begins with, is more than an operator's name for a cluster. */

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.changes;
 
-/** The content of a file of changes: a first line, then records that each begin with one of these letters. docs/formats.md describes it. */
+/** The content of a file of changes: a first line, then records that each begin with one of these letters. docs/maintainers/formats.md describes it. */
 final class ChangeFormat {
     static final String NAME = "etcd-aws changes ";
     static final char VERSION = '1';

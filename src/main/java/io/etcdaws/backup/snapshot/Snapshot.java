@@ -54,7 +54,7 @@ public record Snapshot(
     /** {@code takenAt} is read before the data, and S3 rounds it down. */
     private static final Duration AFTER_TAKEN_AT = Duration.ofSeconds(2);
 
-    /** A description without the field has this format, too. docs/formats.md says when it changes. */
+    /** A description without the field has this format, too. docs/maintainers/formats.md says when it changes. */
     private static final JsonPrimitive FORMAT = new JsonPrimitive(1);
 
     private static final Gson GSON =

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The data with which etcd was last allowed to start, in a file beside the peers file. docs/formats.md has the format.
+ * The data with which etcd was last allowed to start, in a file beside the peers file. docs/maintainers/formats.md has the format.
  *
  * @param logged the last entry of its log
  * @param stamp changes whenever one of its files does

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * Refuses to act on a tag or a note that a later version wrote, or that is damaged (rule {@code refuse-unknown-format}).
- * docs/formats.md has the formats.
+ * docs/maintainers/formats.md has the formats.
  */
 public final class UnknownFormat {
     private static final Fix FIX_FOR_TAG = Fix.of(

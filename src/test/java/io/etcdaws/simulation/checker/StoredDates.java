@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** The times that the store gives to revisions. It reads the formats of docs/formats.md by itself, and is only asked for the cause of a wrong result. */
+/** The times that the store gives to revisions. It reads the formats of docs/maintainers/formats.md by itself, and is only asked for the cause of a wrong result. */
 public record StoredDates(Map<String, byte[]> files) {
     record Saved(long revision, Instant at) {}
 

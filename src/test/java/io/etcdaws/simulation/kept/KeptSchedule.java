@@ -56,7 +56,7 @@ public record KeptSchedule(Plan plan) {
             }
             return fail("None of " + timings + " timings shows " + describe(situation, furthest)
                     + " Otherwise the schedule is stale: run this test with -Dtimings=500 to search for a new seed, or change the steps."
-                    + " See \"When a schedule is stale\" in docs/simulator.md. The first timing was:\n"
+                    + " See \"When a schedule is stale\" in docs/maintainers/simulator.md. The first timing was:\n"
                     + String.join("\n", run(plan, actors)));
         }
     }

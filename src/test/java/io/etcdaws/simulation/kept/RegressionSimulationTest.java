@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The schedules that are kept for fixed bugs. See "When a seed fails" in docs/simulator.md. */
+/** The schedules that are kept for fixed bugs. See "When a seed fails" in docs/maintainers/simulator.md. */
 @ExtendWith(QuietLog.class)
 final class RegressionSimulationTest {
     // Membership and shutdowns.

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * @param tokens only keys
  */
 public record Authority(Format format, Section members, Section clients, Section tokens) {
-    /** How an authority is stored; see docs/formats.md. */
+    /** How an authority is stored; see docs/maintainers/formats.md. */
     public enum Format {
         /** One certificate with its key signs for members and clients. There are no sections and no tokens. */
         SINGLE(1),
