@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shlex
 import shutil
 import stat
 import tempfile
@@ -10,10 +11,11 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from server import Aws
-from support import JAR, ROOT, DirectoryTest, run
+from server import MOTO, Aws, aws_cli_settings, listen, serve
+from support import JAR, ROOT, DirectoryTest, run, write
 
 IMAGE = "localhost/etcd-aws-test"
+ANCESTOR_PAGE = ROOT / "docs/from-etcd-aws-cluster.md"
 NOBODY = 65532
 MEMORY = "128m"
 # libjvm, six modules and Java's own class archive take 51 MB. An unneeded module such as java.desktop adds 15 MB.
@@ -36,6 +38,33 @@ def inspect(image: str) -> dict[str, Any]:
 def health_check() -> list[str]:
     image = inspect(IMAGE)
     return (image.get("HealthCheck") or image["Healthcheck"])["Test"]
+
+
+def documented(part: str) -> list[str]:
+    """The words of the one command for users of etcd-aws-cluster that contains a text."""
+    (command,) = (block for block in re.findall(r"(?ms)^```\n(.*?)^```$", ANCESTOR_PAGE.read_text()) if part in block)
+    return shlex.split(command)
+
+
+def file_of_the_script(state: str, aws: Aws) -> str:
+    """The peers file of a group of one, as etcd-aws-cluster writes it."""
+    name, address = aws.instances[0]["id"], aws.instances[0]["address"]
+    return f'ETCD_INITIAL_CLUSTER_STATE={state}\nETCD_NAME={name}\nETCD_INITIAL_CLUSTER="{name}=http://{address}:2380"\n'
+
+
+class HopLimitTest(unittest.TestCase):
+    def test_theDocumentedCommandRaisesTheHopLimit(self) -> None:
+        server = listen(lambda _: MOTO)
+        settings = aws_cli_settings(serve(server))
+        self.addCleanup(server.shutdown)
+
+        def aws(*command: str) -> Any:
+            return json.loads(run("env", *(f"{name}={value}" for name, value in settings.items()), *command, "--output", "json"))
+
+        instance = aws("aws", "ec2", "run-instances", "--image-id", "ami-12345678", "--query", "Instances[0].InstanceId")
+        aws(*(instance if word == "ID" else word for word in documented("hop-limit")))
+        limit = "Reservations[0].Instances[0].MetadataOptions.HttpPutResponseHopLimit"
+        self.assertEqual(2, aws("aws", "ec2", "describe-instances", "--instance-ids", instance, "--query", limit))
 
 
 class BaseImageTest(unittest.TestCase):
@@ -98,6 +127,35 @@ class ImageTest(DirectoryTest):
         self.assertIn("etcd-peers", self.once(code=8))
         self.once("--user", "0")
         self.assertTrue((self.directory / "etcd-peers").is_file())
+
+    def docker(self, command: list[str], aws: Aws) -> str:
+        """Runs a documented `docker run` with podman, an emulated AWS, and the test's directory as /etc/sysconfig."""
+        self.assertEqual(["docker", "run"], command[:2])
+        here = {"etcd-aws": IMAGE, "/etc/sysconfig/:/etc/sysconfig/": f"{self.directory}:/etc/sysconfig/"}
+        return podman(
+            "run", "--no-healthcheck", "--timeout", "300",
+            "--env", f"AWS_ENDPOINT_URL={aws.url}", "--env", f"AWS_EC2_METADATA_SERVICE_ENDPOINT={aws.instances[0]['metadata']}",
+            *(here.get(word, word) for word in command[2:]),
+        )  # fmt: skip
+
+    def test_theLineThatReplacesEtcdAwsClusterWritesTheSameFileAndExits(self) -> None:
+        self.docker(documented("--once"), self.aws)
+        self.assertEqual(file_of_the_script("new", self.aws), (self.directory / "etcd-peers").read_text())
+
+    def test_aMemberOfEtcdAwsClusterStartsAgainInItsTaggedGroup(self) -> None:
+        aws = Aws("etcd", "127.85.1", 1)
+        self.addCleanup(aws.stop)
+        aws.ask("set-tag etcd-aws:cluster-id bf00ca05c6e70413")
+        file = write(self.directory / "etcd-peers", file_of_the_script("new", aws))
+
+        self.docker(["plan" if word == "--once" else word for word in documented("--once")], aws)
+        self.assertEqual(file_of_the_script("new", aws), file.read_text())
+        self.assertIn("start-with-own-data", self.docker(documented("--once"), aws))
+        self.assertEqual(file_of_the_script("existing", aws), file.read_text())
+
+    def test_thePageForEtcdAwsClusterNamesThePermissionsOfItsPolicy(self) -> None:
+        (statement,) = json.loads(self.docker(documented("iam-policy"), self.aws))["Statement"]
+        self.assertCountEqual(statement["Action"], re.findall(r"`(\w+:[A-Z]\w+)`", ANCESTOR_PAGE.read_text()))
 
     def test_thereIsNoShellInIt(self) -> None:
         podman("run", "--rm", "--no-healthcheck", "--entrypoint", "/bin/sh", IMAGE, "-c", "true", code=127)
