@@ -59,7 +59,7 @@ class RestoreTest(unittest.TestCase):
             for node in cluster.nodes:
                 node.run("systemctl", "--no-block", "start", "etcd")
             await_message(first, REFUSAL)
-            cluster.run_block(first, block("Everything lost", "--force-new-cluster"), CLUSTER_ID=old)
+            cluster.run_block(first, block("Everything lost", "--force-empty-cluster"), CLUSTER_ID=old)
             self.assert_recovered(cluster, "")
             self.assertIn(f"replaces {old}", cluster.tag())
 

@@ -46,7 +46,7 @@ public final class DoctorCommand implements Query {
     public Usage usage() {
         return Usage.of("doctor", "Check this node and its cluster, and show how to fix each problem. Changes nothing.")
                 .withOptions(UPGRADE_TO, Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("doctor", "Run all checks. The exit code is 10 if one fails.")
                 .withExample("doctor --upgrade-to 3.6", "Check before an upgrade of etcd.");
     }

@@ -39,7 +39,7 @@ public final class DefragCommand implements Change<MaintenancePlan> {
                 .withOptions(
                         Options.CONFIG,
                         Options.TIMEOUT.describedAs("How long to wait until all members are healthy. Default: 15s."))
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("defrag", "Free the space of deleted keys, and end the alarm NOSPACE.");
     }
 

@@ -36,7 +36,7 @@ public final class RestartEtcdCommand implements Change<MaintenancePlan> {
                         Options.CONFIG,
                         Options.TIMEOUT.describedAs(
                                 "How long to wait for the turn of this node, and for its etcd. Default: 10m."))
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("restart-etcd", "Restart etcd, and wait until it is healthy again.");
     }
 

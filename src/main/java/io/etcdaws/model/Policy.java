@@ -9,8 +9,8 @@ import java.util.Optional;
  * The settings that influence decisions. {@code application.conf} explains them.
  *
  * @param rebuilds whether a member with bad data is rebuilt
- * @param givenUp the cluster that {@code --force-new-cluster} gives up
- * @param overrulesTag whether {@code --force-new-cluster} names no cluster. The group's tag then does not keep this node from forming one
+ * @param givenUp the cluster that {@code --force-empty-cluster} gives up
+ * @param overrulesTag whether {@code --force-empty-cluster} names no cluster. The group's tag then does not keep this node from forming one
  * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
  * @param restoreFrom the backup with which a new group begins
  * @param periodic the settings of periodic mode; empty in other modes

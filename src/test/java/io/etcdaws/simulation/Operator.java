@@ -121,7 +121,7 @@ public final class Operator {
         }
     }
 
-    /** Follows the advice for a cluster that serves again: removes {@code --force-new-cluster}, and sets the tag. */
+    /** Follows the advice for a cluster that serves again: removes {@code --force-empty-cluster}, and sets the tag. */
     private void keepIfGivenUp(ClusterId serving) {
         if (world.excuses(
                 Excuse.GIVEN_UP_CLUSTER_RETURNS, world.aws.isTagged(tag -> tag.forming() && tag.replaces(serving)))) {

@@ -106,7 +106,7 @@ public record Step(long at, Kind kind, int who, int amount) {
          */
         RESTORE,
         /**
-         * All other machines lose their disks, and an operator leaves {@code --force-new-cluster} in the unit of one.
+         * All other machines lose their disks, and an operator leaves {@code --force-empty-cluster} in the unit of one.
          * This machine returns with its data after that many seconds.
          */
         GIVE_UP,

@@ -38,7 +38,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
                         BackupAccess.AS_OF,
                         Options.CONFIG,
                         Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot list --output json", "Print the descriptions for a program.")
                 .withExample("snapshot list --from s3://my-bucket/etcd/production", "List them on any machine.");
     }

@@ -37,7 +37,7 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
                         "Also deletes the recorded changes that are older than changes.retention. The snapshots of that"
                                 + " time stay, and the last one before it.")
                 .withOptions(Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot prune --dry-run", "List what would be deleted.");
     }
 

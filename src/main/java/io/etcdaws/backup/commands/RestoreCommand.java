@@ -57,7 +57,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
                         BackupAccess.AS_OF,
                         Options.CONFIG,
                         Options.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample(
                         "snapshot restore latest --dry-run",
                         "Show which data would be restored, and what would be lost.")

@@ -53,7 +53,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
                         "FILE|URL",
                         "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
                 .withOptions(IF_UPGRADING, Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot save", "Save to the configured location.")
                 .withExample("snapshot save /var/tmp/etcd.db", "Save a file that etcdutl can restore.");
     }

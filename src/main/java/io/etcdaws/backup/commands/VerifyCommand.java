@@ -38,7 +38,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
                                 + " cluster, and compare its keys with the cluster's.")
                 .withArgument("ID", "A snapshot's id, as listed. Default: the newest.")
                 .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot verify", "Test the newest snapshot.")
                 .withExample(
                         "snapshot verify --from s3://my-bucket/etcd/production",

@@ -150,7 +150,7 @@ public record Forming(Observation observation, Policy policy) {
     }
 
     /**
-     * The tagged cluster, if {@code --force-new-cluster} names none. That form applies to this node only, and leaves the tag as it is: it
+     * The tagged cluster, if {@code --force-empty-cluster} names none. That form applies to this node only, and leaves the tag as it is: it
      * may have been forgotten in a unit, and must not make other nodes set their data aside.
      */
     private Optional<String> overruledCluster() {
@@ -183,11 +183,11 @@ public record Forming(Observation observation, Policy policy) {
         ClusterTag tag = before.orElseGet(() -> ClusterTag.parse(old.get())).formingInstead(id, old.get());
         if (!tag.isReadable()) {
             return Optional.of(new Refuse(
-                    "give --force-new-cluster the id of the lost cluster",
+                    "give --force-empty-cluster the id of the lost cluster",
                     RULE.because("no node could read a tag that names " + Describe.quoted(old.get()))));
         }
         Reason reason =
-                RULE.because("--force-new-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));
+                RULE.because("--force-empty-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));
         String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
         return Optional.of(observation
                 .tagRefusal()
@@ -221,7 +221,7 @@ public record Forming(Observation observation, Policy policy) {
                 ? ""
                 : "start a node that has the cluster's data. If there is none, ";
         Fix repair = Fix.of(first + "restore a snapshot", OwnCommand.RESTORE_LATEST)
-                .then("only to give up the data, run on one node", OwnCommand.forceNewCluster(cluster));
+                .then("only to give up the data, run on one node", OwnCommand.forceEmptyCluster(cluster));
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()
@@ -312,7 +312,7 @@ public record Forming(Observation observation, Policy policy) {
         boolean needsAll = overruledCluster().isPresent();
         if (expected.size() < desired && (needsAll || !mostForLong)) {
             String why = needsAll
-                    ? "a new cluster needs all instances, because --force-new-cluster names no cluster"
+                    ? "a new cluster needs all instances, because --force-empty-cluster names no cluster"
                     : "a new cluster needs all instances, or more than half of them if nothing changes for "
                             + Describe.duration(WITHOUT_THE_MISSING);
             return Optional.of(Wait.forOthers(
@@ -367,7 +367,7 @@ public record Forming(Observation observation, Policy policy) {
                 .toList();
         Optional<String> old = predecessor().or(this::overruledCluster);
         String history =
-                old.map(id -> "--force-new-cluster gave up cluster " + id).orElse("it has never had a cluster");
+                old.map(id -> "--force-empty-cluster gave up cluster " + id).orElse("it has never had a cluster");
         String why = "no etcd runs in the group, and " + history + EtcdsOwnToken.remark(policy, predecessor());
         InitialCluster file = InitialClusters.toForm(observation, policy, old);
         return new WritePeersFile(

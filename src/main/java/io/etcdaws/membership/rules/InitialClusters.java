@@ -126,7 +126,7 @@ final class InitialClusters {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
         Optional<String> predecessor = observation.tag().flatMap(ClusterTag::predecessor);
-        // --force-new-cluster without a value leaves the predecessor in the tag.
+        // --force-empty-cluster without a value leaves the predecessor in the tag.
         Optional<String> tagged = observation.tag().map(ClusterTag::cluster);
         return Stream.of(
                         BootstrapId.token(policy.clusterToken(), names, predecessor),

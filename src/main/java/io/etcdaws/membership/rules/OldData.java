@@ -48,7 +48,7 @@ record OldData(Identity own, Observation observation, Policy policy) {
         }
         String waitingFor = "cluster " + tag.get().cluster() + " to serve";
         if (tag.get().forming() && serving.equals(Optional.of(own.cluster()))) {
-            String fix = "to keep the old cluster, remove --force-new-cluster and set the group's tag"
+            String fix = "to keep the old cluster, remove --force-empty-cluster and set the group's tag"
                     + " (group.cluster-tag) to " + own.cluster()
                     + ". To give it up, stop etcd on all its members and move their member directories away";
             Reason reason = reason(why + ". But it serves again, so its replacement cannot form");

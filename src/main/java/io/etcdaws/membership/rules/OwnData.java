@@ -122,16 +122,17 @@ public final class OwnData {
             return copied;
         }
         if (isGivenUp(known.data(), policy) && known.tag().isEmpty()) {
-            String why = "--force-new-cluster names the cluster of this node's data, and without the group's tag"
+            String why = "--force-empty-cluster names the cluster of this node's data, and without the group's tag"
                     + " it is unknown whether that cluster was replaced";
             return Optional.of(new Refuse(
-                    "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
+                    "to keep the data, run without --force-empty-cluster. " + TO_GIVE_UP,
                     Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
         }
         if (whyPeersAreAsked(known).isPresent()) {
             return Optional.empty();
         }
-        String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";
+        String flag =
+                isGivenUp(known.data(), policy) ? ". --force-empty-cluster has no effect here. " + TO_GIVE_UP : "";
         Reason reason = Rule.START_WITH_OWN_DATA.because(
                 "this node has its own data, so etcd starts with it" + flag, Describe.ownData(known.data()));
         return known.peersFile() == PeersFileState.CURRENT

@@ -78,7 +78,7 @@ final class PeriodicRules {
         return due && view.voters().stream().allMatch(view::healthy)
                 ? Optional.of(writeTag(
                         tag.replacedBy(view.id()),
-                        "all voters are healthy, and --force-new-cluster gave up cluster " + tag.cluster()))
+                        "all voters are healthy, and --force-empty-cluster gave up cluster " + tag.cluster()))
                 : Optional.empty();
     }
 

@@ -36,8 +36,8 @@ public final class OwnCommand {
 
     private OwnCommand() {}
 
-    public static ShellCommand forceNewCluster(String lostCluster) {
-        return own("--once --force-new-cluster", lostCluster);
+    public static ShellCommand forceEmptyCluster(String lostCluster) {
+        return own("--once --force-empty-cluster", lostCluster);
     }
 
     public static ShellCommand restoreLatest(boolean replace) {

@@ -34,7 +34,8 @@ public final class CommandLineParser {
         this.command = commands.root();
         String previous = "";
         boolean wantsHelp = false;
-        for (String word : words) {
+        for (String typed : words) {
+            String word = withCurrentName(typed);
             boolean mayBeCommand = !word.startsWith("-") && !WITH_VALUE.contains(previous);
             Command child = mayBeCommand ? commands.below(command).get(word) : null;
             if (mayBeCommand
@@ -45,7 +46,7 @@ public final class CommandLineParser {
                 arguments.add(word);
             } else {
                 command = child;
-                if (previous.equals(Options.FORCE_NEW_CLUSTER.name())) {
+                if (previous.equals(Options.FORCE_EMPTY_CLUSTER.name())) {
                     arguments.add(Options.NO_VALUE); // Otherwise it would take the command's argument.
                 }
             }
@@ -55,6 +56,12 @@ public final class CommandLineParser {
             arguments.removeAll(namesOf(Options.HELP));
             arguments.add(0, Options.HELP.name());
         }
+    }
+
+    private static String withCurrentName(String word) {
+        return (word + "=").startsWith(Options.FORCE_NEW_CLUSTER + "=")
+                ? Options.FORCE_EMPTY_CLUSTER.name() + word.substring(Options.FORCE_NEW_CLUSTER.length())
+                : word;
     }
 
     /** Known also if its options are wrong. */

@@ -9,8 +9,8 @@ import java.util.Optional;
  * What the command line adds to the settings.
  *
  * @param periodicRules whether the rules of periodic mode apply, and not only those for a start of etcd
- * @param givenUp the cluster that {@code --force-new-cluster} names
- * @param overrulesTag whether {@code --force-new-cluster} has no value
+ * @param givenUp the cluster that {@code --force-empty-cluster} names
+ * @param overrulesTag whether {@code --force-empty-cluster} has no value
  * @param group the group that this machine looks at from outside
  */
 public record Overrides(

@@ -340,7 +340,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                     + " visible on the network");
         }
         if (policy.overrulesTag()) {
-            warnings.add("--force-new-cluster names no cluster, so this node ignores the group's tag and may form an"
+            warnings.add("--force-empty-cluster names no cluster, so this node ignores the group's tag and may form an"
                     + " empty cluster. Use it on every node, and remove it afterwards. With the id of the lost cluster,"
                     + " one node is enough");
         }

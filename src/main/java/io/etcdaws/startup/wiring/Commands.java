@@ -78,7 +78,7 @@ public final class Commands {
                 new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")
                         .ignoring(
                                 Options.ONCE,
-                                Options.FORCE_NEW_CLUSTER,
+                                Options.FORCE_EMPTY_CLUSTER,
                                 Options.DRY_RUN,
                                 Options.CONFIG,
                                 Options.OUTPUT,

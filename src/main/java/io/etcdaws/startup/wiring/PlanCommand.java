@@ -15,7 +15,7 @@ final class PlanCommand implements Query {
                 .withOptions(
                         Options.ONCE.describedAs(
                                 "Show the decision before a start of etcd, not that of periodic mode."),
-                        Options.FORCE_NEW_CLUSTER.describedAs("Show the decision if this cluster were given up."),
+                        Options.FORCE_EMPTY_CLUSTER.describedAs("Show the decision if this cluster were given up."),
                         Options.CONFIG,
                         Options.TIMEOUT)
                 .withExample("plan", "Show the next decision, its rule, and all that the node sees.")

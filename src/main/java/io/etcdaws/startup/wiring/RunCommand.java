@@ -43,7 +43,7 @@ final class RunCommand implements Command {
                         Options.CONFIG,
                         Options.OUTPUT.describedAs("With --once: json also prints the last decision."),
                         Options.TIMEOUT.describedAs("How long --once waits, such as 90s or 5m."),
-                        Options.FORCE_NEW_CLUSTER,
+                        Options.FORCE_EMPTY_CLUSTER,
                         Options.VERSION)
                 .withExample("--once", "Decide how etcd starts. Run it before each start of etcd.")
                 .withExample("", "Keep the members in line with the group, and save snapshots.");
@@ -67,7 +67,7 @@ final class RunCommand implements Command {
 
     static Overrides overrides(Mode mode, Invocation invocation) {
         // An empty text is a value: it may come from a variable that is not set.
-        Optional<String> forced = invocation.value(Options.FORCE_NEW_CLUSTER);
+        Optional<String> forced = invocation.value(Options.FORCE_EMPTY_CLUSTER);
         return new Overrides(
                 mode,
                 !invocation.has(Options.ONCE),

@@ -124,7 +124,7 @@ class StuckClusterTest {
         Scene scene = stopped("a not-serving", "b not-serving").tag("c1");
 
         assertEquals(
-                List.of(OwnCommand.RESTORE_LATEST, OwnCommand.forceNewCluster("c1")),
+                List.of(OwnCommand.RESTORE_LATEST, OwnCommand.forceEmptyCluster("c1")),
                 scene.decide().fix().commands());
     }
 

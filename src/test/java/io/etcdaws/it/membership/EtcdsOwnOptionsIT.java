@@ -40,7 +40,7 @@ class EtcdsOwnOptionsIT extends WholeProgramTest {
         node.killEtcd();
         node.wipeData();
 
-        String replacement = form(node, "--force-new-cluster", old);
+        String replacement = form(node, "--force-empty-cluster", old);
 
         assertNotEquals(old, replacement);
         assertEquals(

@@ -103,7 +103,7 @@ class WhoseDataIT extends WholeProgramTest {
         first.wipeData();
         second.wipeData();
 
-        first.decideAndStartEtcd("--force-new-cluster", old);
+        first.decideAndStartEtcd("--force-empty-cluster", old);
         second.decideAndStartEtcd();
         LabGroup.awaitHealthy(List.of(first, second));
         returning.decideAndStartEtcd();
@@ -114,7 +114,7 @@ class WhoseDataIT extends WholeProgramTest {
         assertEquals(replacement, LabGroup.clusterId(returning));
         assertEquals(1, returning.dataSetAside());
         first.killEtcd();
-        first.decideAndStartEtcd("--force-new-cluster", old);
+        first.decideAndStartEtcd("--force-empty-cluster", old);
         LabGroup.awaitHealthy(List.of(first));
         assertEquals(replacement, LabGroup.clusterId(first), "the flag works once");
     }

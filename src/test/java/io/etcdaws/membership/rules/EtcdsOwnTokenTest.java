@@ -31,7 +31,7 @@ class EtcdsOwnTokenTest {
     @Test
     void aReplacementAlwaysGetsTheTokenThatItsTagPredictsAndSaysSoBeforeItTagsTheGroup() {
         Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("c1");
-        Decision tagging = decide(scene.set("force-new-cluster", "c1"), false);
+        Decision tagging = decide(scene.set("force-empty-cluster", "c1"), false);
         assertSays("etcd must start without --initial-cluster-token", tagging);
 
         ClusterTag tag = ((Decision.WriteTag) tagging).tag();
@@ -40,7 +40,7 @@ class EtcdsOwnTokenTest {
     }
 
     @Test
-    void forceNewClusterWithoutAValueLeavesTheTokenToEtcd() {
+    void forceEmptyClusterWithoutAValueLeavesTheTokenToEtcd() {
         Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("c1");
         Defaults<Policy> forced = Defaults.of(scene.policy()).with("overrulesTag", true);
 

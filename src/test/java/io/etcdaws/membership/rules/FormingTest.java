@@ -83,7 +83,7 @@ class FormingTest {
             forming c2 replaces c1
             """)
     void theTagNamesTheReplacementOfAGivenUpClusterBeforeItForms(String tag) {
-        Scene scene = Scene.of("a").tag(tag).set("force-new-cluster", "c1");
+        Scene scene = Scene.of("a").tag(tag).set("force-empty-cluster", "c1");
         scene.nodes("a not-serving", "b not-serving", "c not-serving");
         assertDecides(
                 "form-new-cluster", "write tag forming f277d8757b7224cc replaces c1", "gave up cluster c1", scene);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests {@code --force-new-cluster} without a value. It may only give up a cluster where eee2aa00 did. */
+/** Tests {@code --force-empty-cluster} without a value. It may only give up a cluster where eee2aa00 did. */
 class OverruledTagTest {
     @Test
     void formsAClusterWithAnIdOfItsOwnAndLeavesTheTag() {

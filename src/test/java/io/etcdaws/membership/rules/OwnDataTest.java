@@ -43,7 +43,7 @@ class OwnDataTest {
 
     @Test
     void ownDataStartsDespiteAForgottenForceFlagIfTheTagStillNamesItsCluster() {
-        Scene scene = Scene.of("a").nodes("a not-serving").set("force-new-cluster", "c1");
+        Scene scene = Scene.of("a").nodes("a not-serving").set("force-empty-cluster", "c1");
         InstanceId self = scene.observation().self().id();
         DataDirectory data = Lines.data("member 1 of c1 written-on a");
         Function<Optional<ClusterTag>, Decision> withTag = tag -> OwnData.decideWithoutPeers(

@@ -108,7 +108,7 @@ class PeriodicRulesTest {
     @Test
     void doesNotRewriteTheTagOfTheSameClusterWhenForced() {
         Scene scene = scene("a leader", "b voter", "c voter");
-        decides("no-change-needed: converged", scene.set("force-new-cluster", "c1"));
+        decides("no-change-needed: converged", scene.set("force-empty-cluster", "c1"));
     }
 
     @ParameterizedTest

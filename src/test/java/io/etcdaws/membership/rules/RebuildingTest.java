@@ -140,7 +140,7 @@ class RebuildingTest {
     @CsvSource(delimiter = '|', textBlock = """
             not-serving           | tag               | c2
             not-serving           | tag-refused       | 5s
-            not-serving           | force-new-cluster | c1
+            not-serving           | force-empty-cluster | c1
             forming               | mode              | once
             holds-data cluster c2 | mode              | once
             """)

@@ -126,7 +126,7 @@ public final class Scene {
             case "mode" -> mode(value);
             case "role" -> role = Lines.choice(Role.class, value);
             case "join-as" -> joinAs = Lines.choice(JoinAs.class, value);
-            case "force-new-cluster" -> givenUp = Optional.of(value);
+            case "force-empty-cluster" -> givenUp = Optional.of(value);
             case "notice" -> notice(Lines.choice(Notice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);

@@ -39,7 +39,7 @@ class UnknownFormatTest {
 
         assertDecides(RULE, "refuse", "tag is \"c1 v2\"", scene.tag("c1 v2"));
         assertDecides(RULE, "refuse", "install that version", scene.tag("forming c2 replaces c1 v2"));
-        assertDecides(RULE, "refuse", "cannot read", scene.tag("c1 v2").set("force-new-cluster", "c1 v2"));
+        assertDecides(RULE, "refuse", "cannot read", scene.tag("c1 v2").set("force-empty-cluster", "c1 v2"));
     }
 
     @Test
@@ -95,7 +95,7 @@ class UnknownFormatTest {
 
     @Test
     void writesNoTagThatItCannotRead() {
-        Scene scene = Scene.of("a").nodes("a not-serving").set("force-new-cluster", "v2");
+        Scene scene = Scene.of("a").nodes("a not-serving").set("force-empty-cluster", "v2");
         assertDecides("form-new-cluster", "refuse", "the id of the lost cluster", scene);
     }
 

@@ -17,7 +17,7 @@ class UnreadableMembersTest {
     private static void assertAdvisesToKeepIt(String rule, Scene scene) {
         assertDecides(rule, "wait until safe", "etcd.client-http-port", scene);
         String said = Decisions.explanation(scene.decide());
-        assertFalse(said.contains("restore") || said.contains("force-new-cluster"), said);
+        assertFalse(said.contains("restore") || said.contains("force-empty-cluster"), said);
     }
 
     @ParameterizedTest

@@ -120,7 +120,7 @@ public final class SimulatedInstance {
     /** What etcd reads instead of the peers file. */
     public Optional<Launcher.PeersFileText> configFile = Optional.empty();
 
-    /** The cluster that {@code --force-new-cluster} names in etcd's unit. */
+    /** The cluster that {@code --force-empty-cluster} names in etcd's unit. */
     public Optional<String> givenUp = Optional.empty();
 
     /** When the paused machine resumes, in milliseconds since the beginning. It does not answer until then. */

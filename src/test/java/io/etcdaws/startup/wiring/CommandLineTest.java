@@ -63,9 +63,11 @@ final class CommandLineTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "plan --config /a.conf --output json --timeout 90s --force-empty-cluster c1",
+                "--config /a.conf --output=JSON plan --timeout=90s --force-empty-cluster=c1",
                 "plan --config /a.conf --output json --timeout 90s --force-new-cluster c1",
                 "--config /a.conf --output=JSON plan --timeout=90s --force-new-cluster=c1",
-                "--force-new-cluster c1 --timeout PT90S --output json --config=/a.conf plan",
+                "--force-empty-cluster c1 --timeout PT90S --output json --config=/a.conf plan",
             })
     void takesOptionsBeforeTheCommandAndAfter(String line) {
         Invocation invocation = CommandLines.parse(line);
@@ -74,24 +76,26 @@ final class CommandLineTest {
         assertEquals(Optional.of(Path.of("/a.conf")), invocation.value(Options.CONFIG));
         assertEquals(OutputFormat.JSON, invocation.output());
         assertEquals(Optional.of(Duration.ofSeconds(90)), invocation.value(Options.TIMEOUT));
-        assertEquals(Optional.of("c1"), invocation.value(Options.FORCE_NEW_CLUSTER));
+        assertEquals(Optional.of("c1"), invocation.value(Options.FORCE_EMPTY_CLUSTER));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            --force-new-cluster                    | PERIODIC | true  |
-            --once --force-new-cluster             | ONCE     | true  |
-            --force-new-cluster --once             | ONCE     | true  |
-            --force-new-cluster plan               | PLAN     | true  |
-            plan --force-new-cluster --output json | PLAN     | true  |
-            --force-new-cluster c1 --once          | ONCE     | false | c1
-            --force-new-cluster c1 plan            | PLAN     | false | c1
-            --once                                 | ONCE     | false |
+            --force-empty-cluster                    | PERIODIC | true  |
+            --once --force-empty-cluster             | ONCE     | true  |
+            --force-empty-cluster --once             | ONCE     | true  |
+            --force-new-cluster plan                 | PLAN     | true  |
+            --once --force-new-cluster=              | ONCE     | false | ""
+            --force-empty-cluster plan               | PLAN     | true  |
+            plan --force-empty-cluster --output json | PLAN     | true  |
+            --force-empty-cluster c1 --once          | ONCE     | false | c1
+            --force-empty-cluster c1 plan            | PLAN     | false | c1
+            --once                                   | ONCE     | false |
             # A variable that is not set must not give up any cluster.
-            --once --force-new-cluster ''          | ONCE     | false | ""
-            --once --force-new-cluster=            | ONCE     | false | ""
+            --once --force-empty-cluster ''          | ONCE     | false | ""
+            --once --force-empty-cluster=            | ONCE     | false | ""
             """)
-    void forcesANewClusterWithOrWithoutAnId(String line, Mode mode, boolean overrulesTag, @Nullable String givenUp) {
+    void forcesAnEmptyClusterWithOrWithoutAnId(String line, Mode mode, boolean overrulesTag, @Nullable String givenUp) {
         Settings settings = Settings.load(RunCommand.overrides(mode, CommandLines.parse(line)), Map.of());
 
         assertEquals(!line.contains("--once"), settings.policy().periodic().isPresent());
@@ -102,7 +106,7 @@ final class CommandLineTest {
 
     @Test
     void anOptionWithoutItsValueDoesNotTakeTheArgumentOfTheCommand() {
-        Invocation invocation = CommandLines.parse("--force-new-cluster snapshot restore latest");
+        Invocation invocation = CommandLines.parse("--force-empty-cluster snapshot restore latest");
 
         assertEquals(Optional.of("latest"), invocation.argument());
     }
@@ -199,7 +203,8 @@ final class CommandLineTest {
         String text = shown(line);
 
         assertTrue(text.startsWith("Usage: etcd-aws"), text);
-        String words = "plan --once --dry-run --config=FILE --output --timeout=DURATION --force-new-cluster --version";
+        String words =
+                "plan --once --dry-run --config=FILE --output --timeout=DURATION --force-empty-cluster --version";
         for (String word : words.split(" ", -1)) {
             assertTrue(text.contains(word), word);
         }

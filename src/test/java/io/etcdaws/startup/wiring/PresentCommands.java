@@ -7,6 +7,7 @@ import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,8 +38,15 @@ public final class PresentCommands {
         lines.addAll(forms);
         Stream.concat(CommandTree.optionsOf(command).stream(), CommandTree.hiddenOptionsOf(command).stream())
                 .flatMap(option -> CommandLineParser.namesOf(option).stream())
+                .flatMap(PresentCommands::withEarlierName)
                 .forEach(option ->
                         forms.stream().limit(1).forEach(shortest -> addOption(shortest + " " + option, lines)));
+    }
+
+    private static Stream<String> withEarlierName(String option) {
+        return option.equals(Options.FORCE_EMPTY_CLUSTER.name())
+                ? Stream.of(option, Options.FORCE_NEW_CLUSTER)
+                : Stream.of(option);
     }
 
     private static void addOption(String line, List<String> lines) {

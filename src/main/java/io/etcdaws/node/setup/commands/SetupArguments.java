@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class SetupArguments {
     /** A release has listed these, but has refused them. */
     static final List<Option<?>> REFUSED =
-            List.of(Options.ONCE, Options.FORCE_NEW_CLUSTER, Options.CONFIG, Options.TIMEOUT);
+            List.of(Options.ONCE, Options.FORCE_EMPTY_CLUSTER, Options.CONFIG, Options.TIMEOUT);
 
     static final List<Option<?>> ALL = List.of(
             flag(

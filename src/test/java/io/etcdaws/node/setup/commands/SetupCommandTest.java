@@ -121,7 +121,7 @@ class SetupCommandTest {
         setup.refuses(
                 options + host.release("/arm", program("arm", "")), 1, "does not match this machine's architecture");
         setup.refuses("--again", 1, "has not run on this machine yet");
-        for (String refused : List.of("--once", "--config a", "--timeout 5s", "--force-new-cluster")) {
+        for (String refused : List.of("--once", "--config a", "--timeout 5s", "--force-empty-cluster")) {
             setup.refuses(refused, 2, "unknown option: " + refused.split(" ", 2)[0]);
         }
         host.prints("id -u", "1000");
