@@ -41,11 +41,11 @@ record BeginningSearch(Namespace namespace, Past.Reader sources) {
             if (window.beginning.isEmpty() && recorded < last) {
                 log.readFromEtcd(sources.etcd(), recorded);
             }
-            if (window.showsPauseBefore()) {
-                return new Found(window.beginning, Optional.empty());
-            }
-            if (window.beginning.isEmpty() || window.gap.isPresent() || after == ChangeLog.EMPTY_REVISION) {
-                return new Found(window.beginning, window.gap);
+            if (window.beginning.isEmpty()
+                    || window.gap.isPresent()
+                    || after == ChangeLog.EMPTY_REVISION
+                    || !window.mayLackEarlierMark()) {
+                return new Found(window.beginning, window.gap.filter(any -> !window.showsPauseBefore()));
             }
         }
     }
@@ -97,7 +97,12 @@ record BeginningSearch(Namespace namespace, Past.Reader sources) {
             }
         }
 
-        /** Whether it reaches back so far that no earlier change can be a step. */
+        boolean mayLackEarlierMark() {
+            return FirstSteps.mayTerminateUntil(
+                    oldest.orElseThrow(), beginning.orElseThrow().first());
+        }
+
+        /** Whether it reaches back beyond the usual pause between two steps. */
         boolean showsPauseBefore() {
             return beginning.isPresent()
                     && !oldest.orElseThrow().isSoonFollowedBy(beginning.get().first());

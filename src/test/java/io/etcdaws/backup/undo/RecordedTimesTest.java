@@ -46,6 +46,7 @@ class RecordedTimesTest {
     private final Path store;
     private final ClusterBackup backup;
     private final Scratch scratch;
+    private Duration perRevision = Duration.ofMinutes(1);
 
     RecordedTimesTest(@TempDir Path directory) throws IOException {
         store = directory.resolve("store");
@@ -60,8 +61,8 @@ class RecordedTimesTest {
         scratch.close();
     }
 
-    private static Instant timeOf(long revision) {
-        return START.plus(Duration.ofMinutes(revision));
+    private Instant timeOf(long revision) {
+        return START.plus(perRevision.multipliedBy(revision));
     }
 
     private void describeSnapshot(ClusterId cluster, long revision) throws IOException {
@@ -272,6 +273,25 @@ class RecordedTimesTest {
         String told = history(new Selection(Optional.of(Key.parse(key)), List.of(), List.of()), 0);
 
         assertEquals(suggested, told.contains("use --prefix"), told);
+    }
+
+    @Test
+    void findsTheMarkOfASlowFinalizerInABusyCluster() throws Exception {
+        perRevision = Duration.ofMillis(10);
+        Namespace shop = new Namespace("shop");
+        etcd.put("/registry/namespaces/shop", "{\"metadata\":{\"uid\":\"1\"}}");
+        etcd.put("/registry/configmaps/shop/db", "{\"metadata\":{\"uid\":\"2\"}}");
+        long before = etcd.revision();
+        etcd.put("/registry/configmaps/shop/db", "{\"metadata\":{\"uid\":\"2\",\"deletionTimestamp\":\"now\"}}");
+        IntStream.range(0, 10_500).forEach(any -> etcd.put("/other", ""));
+        etcd.delete("/registry/configmaps/shop/db");
+        etcd.delete("/registry/namespaces/shop");
+        save(3, etcd.revision());
+        Past.Reader sources = new Past.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
+
+        assertEquals(
+                before,
+                NamespaceDifference.find(shop, Optional.empty(), sources).past().revision());
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules.deletion;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.KubeObject.Life;
@@ -9,6 +11,8 @@ import io.etcdaws.backup.rules.namespace.ObjectKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +57,12 @@ class FirstStepsTest {
         "!claim . -claim, 1",
         "!claim . . . -claim, 5",
         "!pods/bare -pods/bare, 1",
+        // Any step may follow late while an earlier one waits for its finalizer.
+        "!db -a . -secrets/x -db, 1",
+        "!db -a . !claim -claim -db, 1",
+        "!db -a ., 1",
+        "!db -db . -a, 4",
+        "!stuck . . . -old . -a, 7",
         // No undo brings these back.
         "!pods/made -pods/made -events/a -endpointslices/a, 5",
         // Controllers react to the first step.
@@ -76,6 +86,32 @@ class FirstStepsTest {
                         "these objects were deleted just before the namespace, and revision 3 lacks them: configmaps/a,"
                                 + " deployments/web. To bring them back, too, run:\n  etcd-aws undo --namespace shop --revision 1"),
                 beginning.warnings(SHOP, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-a +new -b +newer -c, a b c",
+        "!db -a +new . -b -db, a b db",
+        "-old +new . -a +newer -b, a b",
+        "!stuck . -a . +new . -b, b"
+    })
+    void aCreationErasesNoEarlierStepFromTheWarning(String history, String expected) {
+        assertEquals(
+                expected,
+                beginning(history).deleted().keySet().stream()
+                        .map(ObjectKey::name)
+                        .sorted()
+                        .collect(Collectors.joining(" ")));
+    }
+
+    @Test
+    void forgetsTheOldestStepsIfThereAreTooMany() {
+        Beginning beginning = beginning(IntStream.range(0, 6_000)
+                .mapToObj(it -> "+" + it + " -" + it)
+                .collect(Collectors.joining(" ", "", " +new")));
+
+        assertTrue(beginning.deleted().containsKey(new ObjectKey("configmaps", "shop", "5999")));
+        assertFalse(beginning.deleted().containsKey(new ObjectKey("configmaps", "shop", "0")));
     }
 
     @Test
