@@ -68,7 +68,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                             + past.revision() + ":");
             list(changed, lines);
         }
-        difference.warnings().forEach(it -> lines.add("Warning: " + it));
+        difference.warningsOfPlan().forEach(it -> lines.add("Warning: " + it));
 
         JsonObject json = new JsonObject();
         json.addProperty("namespace", past.namespace().name());
@@ -78,7 +78,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         json.add("staysAway", Json.tree(omitted));
         json.addProperty("existing", plan.existing().size());
         json.add("notReverted", Json.tree(forJson(difference.changed())));
-        json.add("warnings", Json.tree(difference.warnings()));
+        json.add("warnings", Json.tree(difference.warningsOfPlan()));
         return Report.of(lines, json);
     }
 

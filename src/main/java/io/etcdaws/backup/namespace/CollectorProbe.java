@@ -57,7 +57,7 @@ final class CollectorProbe {
 
     /** Waits until the collector has worked through its present queue, or until that cannot be expected. */
     CollectorState await() throws IOException {
-        if (!areLeasesStoredPlainly()) {
+        if (!canAsk(etcd)) {
             return CollectorState.NOT_ASKED;
         }
         ObjectKey marker = put("marker", OF_MARKER.formatted(UUID.randomUUID()));
@@ -65,7 +65,7 @@ final class CollectorProbe {
         wait = wait.again();
         while (true) {
             sleep.accept(PAUSE);
-            Map<ObjectKey, KeyChange> leases = readLeases();
+            Map<ObjectKey, KeyChange> leases = readLeases(etcd);
             boolean answered = !leases.containsKey(pulse);
             boolean markerIsGone = !leases.containsKey(marker);
             wait = wait.after(PAUSE, answered || markerIsGone, leaderLease(leases));
@@ -84,21 +84,21 @@ final class CollectorProbe {
     private void report() {
         if (wait.waited().toMillis() % BETWEEN_REPORTS.toMillis() == 0) {
             progress.accept("waiting for the garbage collector, which "
-                    + (wait.silent().compareTo(BETWEEN_REPORTS.dividedBy(2)) < 0 ? "is still busy" : "does not answer")
+                    + (wait.isBusy() ? "is still busy" : "does not answer")
                     + " (" + Describe.duration(wait.waited()) + " so far)");
         }
     }
 
     /** An API server that accepts only encrypted leases could list none of them after a probe. Its own lease shows how it writes them now. */
-    private boolean areLeasesStoredPlainly() throws IOException {
-        return readLeases().values().stream()
+    static boolean canAsk(KeySpace etcd) throws IOException {
+        return readLeases(etcd).values().stream()
                 .max(Comparator.comparingLong(KeyChange::revision))
                 .flatMap(ObjectDecoder::decode)
                 .filter(KubeObject::isReadable)
                 .isPresent();
     }
 
-    private Map<ObjectKey, KeyChange> readLeases() throws IOException {
+    private static Map<ObjectKey, KeyChange> readLeases(KeySpace etcd) throws IOException {
         Map<ObjectKey, KeyChange> leases = new HashMap<>();
         Past.readRanges(
                 etcd,

@@ -2,8 +2,10 @@ package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.namespace.CollectorBacklog;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.namespace.ObjectKey;
 import io.etcdaws.backup.rules.undo.Key;
 import io.etcdaws.backup.undo.ChangeLog;
 import io.etcdaws.backup.undo.Past;
@@ -14,6 +16,8 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Searches the changes for the last deletion of a namespace. It reads the newest ones first, because a day of them is long. */
@@ -63,6 +67,16 @@ record DeletionSearch(Namespace namespace, Past.Reader sources) {
         return new Found(window.firstStep, gap);
     }
 
+    /** The recent deletions of the namespace's objects. One without a recorded time may have happened just now. */
+    Map<ObjectKey, CollectorBacklog.Removal> recentRemovals(PastNamespace past) throws IOException {
+        return readNewest(Math.max(
+                        past.revision(),
+                        sources.etcd().revision()
+                                - WINDOW_REVISIONS
+                                - past.objects().size()))
+                .removals;
+    }
+
     private Window readNewest(long after) throws IOException {
         Window window = new Window(namespace);
         ChangeLog log = log(window);
@@ -76,18 +90,29 @@ record DeletionSearch(Namespace namespace, Past.Reader sources) {
 
     /** Follows the namespace through some revisions. */
     private static final class Window implements ChangeLog.Listener {
+        private final Namespace namespace;
         private final Key own;
+        private final Map<ObjectKey, CollectorBacklog.Removal> removals = new HashMap<>();
         private long firstStep;
         private boolean terminating;
         private Optional<String> gap = Optional.empty();
 
         Window(Namespace namespace) {
+            this.namespace = namespace;
             this.own = namespace.own().key();
         }
 
         @Override
         public void changed(KeyChange change, Optional<Instant> at) {
-            if (!Key.of(change.key().toArrayUnsafe()).equals(own)) {
+            Key key = Key.of(change.key().toArrayUnsafe());
+            if (change.isDeletion() && namespace.contains(key)) {
+                removals.put(
+                        ObjectKey.of(key).orElseThrow(),
+                        new CollectorBacklog.Removal(
+                                change.revision(),
+                                at.filter(Instant.now()::isAfter).orElseGet(Instant::now)));
+            }
+            if (!key.equals(own)) {
                 return;
             }
             boolean marked = ObjectDecoder.decode(change)

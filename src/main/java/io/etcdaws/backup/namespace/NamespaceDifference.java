@@ -1,5 +1,7 @@
 package io.etcdaws.backup.namespace;
 
+import io.etcdaws.backup.rules.namespace.CollectorBacklog;
+import io.etcdaws.backup.rules.namespace.CollectorState;
 import io.etcdaws.backup.rules.namespace.KubeObject;
 import io.etcdaws.backup.rules.namespace.Namespace;
 import io.etcdaws.backup.rules.namespace.NamespacePlan;
@@ -14,6 +16,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,9 +31,14 @@ import java.util.stream.Stream;
  *
  * @param changed the objects that exist with another value
  * @param warnings what the operator must know about the revision and the volumes
+ * @param collectorIdleAt an estimate; present only if the garbage collector matters and cannot be asked
  */
 public record NamespaceDifference(
-        PastNamespace past, NamespacePlan plan, List<ObjectKey> changed, List<String> warnings) {
+        PastNamespace past,
+        NamespacePlan plan,
+        List<ObjectKey> changed,
+        List<String> warnings,
+        Optional<Instant> collectorIdleAt) {
     private record Chosen(PastNamespace past, List<String> warnings) {}
 
     /** Changes nothing. Without a revision, it takes the one before the last deletion began. */
@@ -43,7 +51,7 @@ public record NamespaceDifference(
         Chosen chosen =
                 revision.isPresent() ? at(revision.get(), namespace, sources) : beforeDeletion(namespace, sources);
         chosen.past.requirePossible(readOwn(namespace, sources.etcd()));
-        NamespaceDifference difference = compare(chosen.past, chosen.warnings, sources.etcd());
+        NamespaceDifference difference = compare(chosen.past, chosen.warnings, sources);
         for (NamespacePlan.Omission omission : difference.plan.omissions()) {
             if (omission.key().equals(namespace.own())) {
                 throw new CommandFailed(
@@ -53,6 +61,12 @@ public record NamespaceDifference(
             }
         }
         return difference;
+    }
+
+    /** The warnings, and those that help only before the first write. */
+    public List<String> warningsOfPlan() {
+        return Stream.concat(warnings.stream(), collectorIdleAt.map(any -> CollectorState.NOT_ASKED_WARNING).stream())
+                .toList();
     }
 
     static Optional<KubeObject> readOwn(Namespace namespace, KeySpace etcd) throws IOException {
@@ -95,11 +109,11 @@ public record NamespaceDifference(
                 revision == past.revision() ? past : new PastNamespace(namespace, revision, sources), warnings);
     }
 
-    private static NamespaceDifference compare(PastNamespace past, List<String> warnings, KeySpace etcd)
+    private static NamespaceDifference compare(PastNamespace past, List<String> warnings, Past.Reader sources)
             throws IOException {
         Map<ObjectKey, KubeObject> now = new HashMap<>();
         Set<ObjectKey> same = new HashSet<>();
-        Past.readRanges(etcd, past.namespace().ranges(), KeySpace.NOW, change -> {
+        Past.readRanges(sources.etcd(), past.namespace().ranges(), KeySpace.NOW, change -> {
             Optional<ObjectKey> key =
                     ObjectDecoder.keyOf(change).filter(it -> NamespacePlan.needs(past.namespace(), it));
             if (key.isPresent()) {
@@ -117,6 +131,16 @@ public record NamespaceDifference(
                         .map(KubeObject::key)
                         .filter(it -> !same.contains(it))
                         .toList(),
-                Stream.concat(plan.warnings().stream(), warnings.stream()).toList());
+                Stream.concat(plan.warnings().stream(), warnings.stream()).toList(),
+                estimateCollector(past, plan, sources));
+    }
+
+    private static Optional<Instant> estimateCollector(PastNamespace past, NamespacePlan plan, Past.Reader sources)
+            throws IOException {
+        if (!CollectorState.mattersFor(plan.expected()) || CollectorProbe.canAsk(sources.etcd())) {
+            return Optional.empty();
+        }
+        return Optional.of(CollectorBacklog.end(
+                past.objects(), new DeletionSearch(past.namespace(), sources).recentRemovals(past)));
     }
 }

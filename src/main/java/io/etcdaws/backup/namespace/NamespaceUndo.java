@@ -15,6 +15,8 @@ import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.Watch;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,7 @@ public final class NamespaceUndo {
 
     private final PastNamespace past;
     private final NamespacePlan plan;
+    private final Optional<Instant> collectorIdleAt;
     private final CollectorProbe probe;
     private final KeySpace etcd;
     private final Consumer<String> progress;
@@ -57,6 +60,7 @@ public final class NamespaceUndo {
             NamespaceDifference difference, KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
         this.past = difference.past();
         this.plan = difference.plan();
+        this.collectorIdleAt = difference.collectorIdleAt();
         this.probe = new CollectorProbe(etcd, progress, sleep);
         this.etcd = etcd;
         this.progress = progress;
@@ -66,6 +70,7 @@ public final class NamespaceUndo {
 
     public Result apply() throws IOException, CommandFailed {
         if (!plan.missing().isEmpty()) {
+            collectorIdleAt.ifPresent(this::awaitEstimatedBacklog);
             awaitGarbageCollector();
         }
         List<KubeObject> last = WriteOrder.fromNamespace(plan.missing());
@@ -108,12 +113,21 @@ public final class NamespaceUndo {
         return lost;
     }
 
-    /** A collector that is still busy would delete what is written next. One that does not answer may be stopped for this undo. */
+    private void awaitEstimatedBacklog(Instant end) {
+        Duration left = Duration.between(Instant.now(), end).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        if (left.toSeconds() > 0) {
+            progress.accept("waiting " + Describe.duration(left)
+                    + ", because the garbage collector may still be busy with the deletion");
+            sleep.accept(left);
+        }
+    }
+
+    /** A collector that is still busy would delete what is written next. A silent one may be stopped for this undo. */
     private void awaitGarbageCollector() throws IOException, CommandFailed {
         if (CollectorState.mattersFor(plan.expected())) {
             collector = probe.await();
         }
-        if (collector == CollectorState.BUSY) {
+        if (collector.stopsUndo()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     collector

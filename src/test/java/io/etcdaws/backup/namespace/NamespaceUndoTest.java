@@ -16,6 +16,9 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -357,6 +360,58 @@ class NamespaceUndoTest {
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
         assertEquals(Set.of("/registry/" + LEASE), etcd.values().keySet());
+    }
+
+    @Test
+    void advisesToStopControllersThatRunWithoutAGarbageCollector() throws Exception {
+        deleteNamespaceWithAnOwnedObject();
+        List<String> progress = new ArrayList<>();
+        NamespaceUndo undo = new NamespaceUndo(
+                find(),
+                etcd,
+                progress::add,
+                time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15"));
+
+        String refusal =
+                String.valueOf(assertThrows(CommandFailed.class, undo::apply).getMessage());
+
+        assertTrue(
+                refusal.startsWith("nothing was brought back") && refusal.contains("stop kube-controller-manager"),
+                refusal);
+        assertEquals(
+                Set.of("waiting for the garbage collector, which does not answer"),
+                progress.stream().map(it -> it.replaceFirst(" \\(.*", "")).collect(Collectors.toSet()));
+        assertEquals(new NamespaceUndo.Result(new TreeMap<>(), CollectorState.STOPPED), undoWhile(() -> {}));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void warnsAndWaitsForTheEstimatedBacklogWithEncryptedOrMissingLeases(boolean encrypted) throws Exception {
+        put("configmaps/shop/owner", "", "");
+        IntStream.range(0, 1000).forEach(it -> putOwned("configmaps/shop/" + it, "ConfigMap", "owner"));
+        etcd.delete("/registry/configmaps/shop/owner");
+        deleteNamespace();
+        assertEquals(Optional.empty(), find().collectorIdleAt());
+        if (encrypted) {
+            etcd.put("/registry/" + LEASE, "k8s:enc:kms:v2:...");
+        } else {
+            etcd.delete("/registry/" + LEASE);
+        }
+        long unwritten = etcd.revision();
+        Instant start = Instant.now();
+        List<Duration> beforeWrites = new ArrayList<>();
+
+        NamespaceDifference difference = find();
+        new NamespaceUndo(difference, etcd, line -> {}, time -> {
+                    if (etcd.revision() == unwritten) {
+                        beforeWrites.add(time);
+                    }
+                })
+                .apply();
+
+        assertEquals(List.of(CollectorState.NOT_ASKED_WARNING), difference.warningsOfPlan());
+        Instant firstWrite = Instant.now().plus(beforeWrites.stream().reduce(Duration.ZERO, Duration::plus));
+        assertTrue(!beforeWrites.get(0).isZero() && firstWrite.isAfter(start.plusSeconds(28)), beforeWrites::toString);
     }
 
     @Test

@@ -21,7 +21,12 @@ class CollectorWaitTest {
         "999, 0, 0, 999, BUSY after 600",
         // kube-controller-manager holds its lease while its collector starts.
         "0, 15, 999, 90, CAUGHT_UP after 90",
-        "0, 15, 999, 999, BUSY after 600",
+        // Its collector is turned off, or begins to hang.
+        "0, 15, 999, 999, OFF_OR_HUNG after 120",
+        "50, 15, 999, 999, OFF_OR_HUNG after 170",
+        "550, 15, 999, 999, OFF_OR_HUNG after 600",
+        "999, 15, 999, 999, BUSY after 600",
+        "0, 3600, 1, 999, OFF_OR_HUNG after 600",
         "0, 15, 1, 999, STOPPED after 31",
         "0, 137, 1, 999, STOPPED after 139",
         // A lease is left over from a time with leader election.
