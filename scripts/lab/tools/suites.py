@@ -48,8 +48,10 @@ def slow_unit_tests(name: str, features: str, classes: list[str]) -> Suite:
 
 ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive"
 DEMONSTRATION = """JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE="$SCRATCH/demo.archive" scripts/etcd-aws --launcher-archive
+    set -o pipefail
     ETCD_35="" PATH="$ETCD_36/bin:$PATH" JVM_OPTIONS="-XX:SharedArchiveFile=$SCRATCH/demo.archive -XX:TieredStopAtLevel=1" \\
-        scripts/demo --jar target/etcd-aws.jar"""
+        scripts/demo --jar target/etcd-aws.jar 2>&1 | tee "$SCRATCH/demo.output"
+    if grep -q SLF4J "$SCRATCH/demo.output"; then echo "the demo has printed warnings of SLF4J" && exit 1; fi"""
 SEEDS = ["SimulationTest"]
 SEEDS_OF_DATA = ["RebuildSimulationTest", "RestoreSimulationTest", "NewGroupSimulationTest"]
 MUTANTS = ["MutantsTest", "ExplorationTest", "SmallWorldsTest"]

@@ -167,6 +167,13 @@ class ArchitectureTest {
         assertEquals(Set.of("AtomicFile", "DirectoryStore", "NamelessFile"), usersOf("java.*createTempFile.*"));
     }
 
+    /** An actor system that starts before the log makes SLF4J print warnings. */
+    @Test
+    void everyActorSystemStartsAfterTheLog() {
+        // Settings has Pekko's configuration, and passes the creation to ActorSystems.
+        assertEquals(Set.of("ActorSystems", "Settings"), usersOf("org.apache.pekko.*ActorSystem.create.*"));
+    }
+
     private static Set<String> usersOf(String method) {
         return PROGRAM.stream()
                 .flatMap(type -> type.getAccessesFromSelf().stream())

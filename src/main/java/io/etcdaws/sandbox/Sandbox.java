@@ -5,6 +5,7 @@ import static io.etcdaws.sandbox.machine.SandboxException.require;
 import io.etcdaws.health.page.Event.Topic;
 import io.etcdaws.health.page.Journal;
 import io.etcdaws.health.page.View;
+import io.etcdaws.platform.os.ActorSystems;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;
@@ -32,7 +33,6 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Runs the sandbox and cleans up after it. */
 public final class Sandbox {
@@ -85,7 +85,7 @@ public final class Sandbox {
         this.reporter = new Reporter(terminal, new Journal());
         this.timeline = new SandboxTimeline(reporter, state);
         this.commands = new CommandQueue(reporter, script);
-        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "sandbox");
+        ActorSystem<Void> system = ActorSystems.start("sandbox");
         this.cloud = new Cloud(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
         EmulatedAws aws = new EmulatedAws(system, cloud);
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();

@@ -1,5 +1,6 @@
 package io.etcdaws.startup;
 
+import io.etcdaws.platform.os.ActorSystems;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -20,7 +20,7 @@ final class StandIn {
     private static final String LOCALHOST = "127.0.0.1";
     private static final String HEADER = "\"header\":{\"cluster_id\":\"1\",\"member_id\":\"1\"}";
 
-    private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "stand-in");
+    private final ActorSystem<Void> system = ActorSystems.start("stand-in");
     private final Cloud cloud = new Cloud("group", "127.0.0", 1, InstantSource.system());
     private final CloudInstance instance = cloud.add();
     private final EmulatedAws aws = new EmulatedAws(system, cloud);

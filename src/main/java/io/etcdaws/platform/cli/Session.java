@@ -117,8 +117,6 @@ public final class Session implements AutoCloseable {
 
     private ActorSystem<?> system(Settings used) {
         if (system == null) {
-            LoggerFactory
-                    .getILoggerFactory(); // Otherwise Pekko's threads log while SLF4J starts, and it warns of that.
             system = used.start(Behaviors.empty());
             atEnd(system::terminate);
         }

@@ -8,6 +8,7 @@ import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.os.ActorSystems;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -121,7 +122,7 @@ public record Settings(
     /** Starts an actor system with the settings of the libraries. */
     public <T> ActorSystem<T> start(Behavior<T> guardian) {
         try {
-            return ActorSystem.create(guardian, "etcd-aws", libraries);
+            return ActorSystems.start(() -> ActorSystem.create(guardian, "etcd-aws", libraries));
         } catch (Exception e) {
             throwIfPekkoIsMisconfigured(e);
             throw e;
