@@ -234,8 +234,8 @@ Parameters:
     Default: 'no'
     AllowedValues: ['no', 'yes']
     Description: >-
-      Whether to create an internal Network Load Balancer, for clients that cannot update their list of endpoints. Other
-      clients should connect to the members directly (see `scripts/endpoints`).
+      Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot
+      have a proxy on their own machine. See docs/clients.md.
   HostedZoneId:
     Type: String
     Default: ''

@@ -180,7 +180,7 @@ variable "SshSecurityGroupId" {
 }
 
 variable "LoadBalancer" {
-  description = "Whether to create an internal Network Load Balancer, for clients that cannot update their list of endpoints. Other clients should connect to the members directly (see `scripts/endpoints`)."
+  description = "Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot have a proxy on their own machine. See docs/clients.md."
   type        = string
   default     = null
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 public enum ExitCode {
     /** The peers file is in place, or a plan was made. */
     DONE(0),
-    /** A bug. */
+    /** A bug, or {@link #FAILED}. */
     BUG(1),
     /** Usage or configuration is wrong. */
     CONFIGURATION(2),

@@ -40,7 +40,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
     public Usage usage() {
         return Usage.of(
                         "snapshot export",
-                        "Write any moment of the backup into one file, which etcdutl snapshot restore accepts.")
+                        "Write a moment of the backup into one file, which etcdutl snapshot restore accepts.")
                 .withDetails("With a URL or a file as its source, it works on any machine that has etcd and its tools.")
                 .withArgument(SourceOptions.LABEL, "The data, as for snapshot restore.")
                 .withArgument("TARGET", "The new file. Only its owner can read it.")
