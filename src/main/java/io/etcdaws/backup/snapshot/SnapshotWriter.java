@@ -18,7 +18,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the two files of a snapshot: first its data, then the description that makes it count. */
+/**
+ * Writes the two files of a snapshot: first its data, then the description that makes it count.
+ *
+ * <p>Limit: a snapshot that was taken during writes can hold a few more revisions than its description says, and therefore than
+ * {@code snapshot list} and the plan show. Its restore gives all of them.
+ */
 record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, Spool.Limits limits) {
     private static final int MOST_UPLOADS = 3;
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);

@@ -46,6 +46,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>ARCHITECTURE.md lists the steps. The lock only reduces races, because etcd cannot make a membership change depend on a
  * key. So the voters are probed again ({@link QuorumCheck}), and nothing is sent if this process was paused since.
+ *
+ * <p>Limit: etcd 3.4 cannot read its member list through a quorum, so the list of a healthy leader or of a majority is trusted.
  */
 final class LockedChange extends ChangeAttempt {
     private static final Logger log = LoggerFactory.getLogger(LockedChange.class);

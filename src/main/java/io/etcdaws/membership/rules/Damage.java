@@ -9,7 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Decides whether data is damaged (rule {@code rebuild-member} in docs/rules.md). etcd is the judge, and every doubt counts as no damage. */
+/**
+ * Decides whether data is damaged (rule {@code rebuild-member} in docs/rules.md). etcd is the judge, and every doubt counts as no
+ * damage.
+ *
+ * <p>Limit: the data is examined only if etcd exits within a minute, and the trial finds only failures at the start. Without an etcd
+ * for the trial, as in the container image, only broken pages of the database are found. If etcd's error message cannot be read, a
+ * member that has lost log entries keeps exiting until the leader changes.
+ */
 public final class Damage {
     /** Errors that come from the machine, from the version, or from a setting that the scratch etcd lacks. */
     private static final Pattern OTHER_CAUSE = Pattern.compile(

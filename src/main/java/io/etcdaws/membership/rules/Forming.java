@@ -36,7 +36,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and token. */
+/**
+ * Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and
+ * token.
+ *
+ * <p>Limit: a node without data cannot start while AWS does not answer. A second cluster can form if the group more than doubles
+ * between the first {@code --once} and the start of etcd. {@code --force-empty-cluster} does not look for members outside the group.
+ */
 public record Forming(Observation observation, Policy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
 

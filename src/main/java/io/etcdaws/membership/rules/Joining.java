@@ -37,7 +37,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md). */
+/**
+ * Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md).
+ *
+ * <p>Limit: nodes join one at a time. If etcd does not start on a joining node, the other new nodes wait.
+ */
 record Joining(ClusterView view, Observation observation, Policy policy) {
     static Decision decide(ClusterView view, Observation observation, Policy policy) {
         Joining joining = new Joining(view, observation, policy);

@@ -36,7 +36,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Leaves the cluster before this instance terminates (rules {@code leave-cluster} and {@code leave-if-at-risk} in docs/rules.md). Only this instance's own metadata counts. */
+/**
+ * Leaves the cluster before this instance terminates (rules {@code leave-cluster} and {@code leave-if-at-risk} in docs/rules.md).
+ * Only this instance's own metadata counts.
+ *
+ * <p>Limit: an interrupted spot instance does not wait for its replacement. The last voter cannot leave, so its instance waits for a
+ * replacement.
+ */
 public final class Leaving {
     private static final String WAY_OUT =
             "start more members, or let new ones join. To shut down the whole cluster, set the group's desired"

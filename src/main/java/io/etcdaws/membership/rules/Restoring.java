@@ -47,6 +47,13 @@ import org.jspecify.annotations.Nullable;
  * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/restore.md has the steps.
  *
  * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
+ *
+ * <p>Limit: outside the group, a restore finds only the members that the newest snapshot, this node's data or a running etcd lists.
+ * It misses a member that has a custom name and does not answer. It cannot tell which instance has the data of a member with both a
+ * DNS name and a custom name. It does not wait for the old cluster to recover if EC2 reports most of its instances as terminated.
+ *
+ * <p>Limit: some nodes confirm a restore even if they have newer data. These are nodes with etcd-aws 0.2.0 or older, and all nodes
+ * of a group with more than eight instances.
  */
 public final class Restoring {
     /** During this time, a cluster without quorum may only be starting, or electing a leader. */

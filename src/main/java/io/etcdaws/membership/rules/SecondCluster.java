@@ -24,7 +24,14 @@ import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/rules.md). Its data stays where it is. */
+/**
+ * Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/rules.md). Its data stays where it
+ * is.
+ *
+ * <p>Limit: such a cluster can start while the node cannot read the group's tag, or most members are down, even if an earlier run
+ * has refused its data. A short {@code --timeout} gives a slow AWS less time. While all members are down, new nodes can join that
+ * cluster. Periodic mode can stop only an etcd that uses the directory in {@code etcd.data-dir}.
+ */
 public final class SecondCluster {
 
     private static final String COPY = "/var/tmp/second-cluster.db";

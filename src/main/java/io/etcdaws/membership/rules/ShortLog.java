@@ -17,6 +17,8 @@ import io.etcdaws.model.advice.ToolCommand;
  * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file. It may have
  * forgotten entries that it has acknowledged, and its vote could elect a leader that lacks them. That cannot happen once a quorum of other
  * voters has all entries.
+ *
+ * <p>Limit: if the log and the database have lost the same entries, the data looks as it does after a normal crash, and etcd starts.
  */
 final class ShortLog {
 

@@ -4,54 +4,106 @@ import java.util.Optional;
 
 /**
  * A reason to let a broken promise pass. An invariant first finds that its promise is broken, and only then asks
- * {@code Simulation#excuses}. Each constant names the section of docs/limits.md that tells operators about it.
+ * {@code Simulation#excuses}. If operators can act on a limit, its constant names their section of docs/limits.md. The other
+ * limits are described only here.
  */
 public enum Excuse {
-    /** A write had not reached the recorder at the requested time. See "Going back to a moment". */
+    /**
+     * A write takes up to 3 seconds to reach the recorder, and had not reached it at the requested time. See "Going back to a
+     * moment".
+     */
     WRITE_IN_TRANSIT,
-    /** The clocks of the node and the store were wrong in the same direction. See "Going back to a moment". */
+    /**
+     * The clocks of the node and the store were wrong in the same direction. If the store is a local directory, both use the same
+     * clock. See "Going back to a moment".
+     */
     BOTH_CLOCKS_WRONG,
-    /** Wrong values were restored before any node had the time to prove them wrong. See "Going back to a moment". */
+    /**
+     * Wrong values were restored before any node had the time to prove them wrong. A restore from a member's disk has its wrong
+     * values even after its node has reported the difference. See "Going back to a moment".
+     */
     WRONG_VALUES_RESTORED,
     /** The cluster lost writes, and used their revisions again. See "Going back to a moment". */
     REVISIONS_REUSED,
-    /** The clock that dates the signs of life was wrong, by enough to explain the error of an automatic recovery. See "Going back to a moment". */
+    /**
+     * The clock that dates the signs of life was wrong, by enough to explain the error of an automatic recovery. That is the
+     * store's clock, or the node's if there is no backup. The stated times and the limit of one hour are wrong by as much, and
+     * the data can be older than a minute. Operators cannot prevent it.
+     */
     WRONG_CLOCK_OF_SIGNS,
-    /** The store's clock jumped, so a file looked older than it was. See "Going back to a moment". */
+    /**
+     * The store's clock jumped, so a file looked older than it was. A jump back can delete recorded changes too early, and a jump
+     * of a day forward a suspect snapshot. Operators cannot prevent it.
+     */
     PRUNED_EARLY,
-    /** The cluster was lost within an interval of its first snapshot, before the recording began. See "Going back to a moment". */
+    /**
+     * The cluster was lost before the recording began, and with it the writes since its first snapshot began. The recording
+     * begins a few seconds after that snapshot, or up to 20 seconds after it if a member runs without etcd-aws. Operators cannot
+     * prevent it.
+     */
     FIRST_SNAPSHOT_TOO_RECENT,
-    /** A fact that the action depends on changed in the seconds after the observation. See "What a node cannot know". */
+    /**
+     * A fact that the action depends on changed in the seconds after the observation. For example, if a restore is cancelled just
+     * after a node has read its tag, that node still sets its data aside. The data remains in {@code member.old-DATE}. Operators
+     * cannot prevent it.
+     */
     RECENT_CHANGE,
-    /** A member seemed to be down, because its answer was lost or late. See "What a node cannot know". */
+    /** A member seemed to be down, because its answer was lost or late. Operators cannot prevent it. */
     LOST_PROBE,
-    /** The members changed while a joining node repeated a call to EC2, so etcd refused its peers file once. See "What a node cannot know". */
+    /**
+     * The members changed while a joining node repeated a call to EC2, so etcd refused its peers file once. The next start writes
+     * a new file. Operators cannot prevent it.
+     */
     CHANGE_DURING_LOOK_UP,
-    /** The process was frozen after its last check. See "What a node cannot know". */
+    /** The process was frozen after its last check, so it continued with an old view. Operators cannot prevent it. */
     PAUSED_PROGRAM,
-    /** A pause ended early on a node whose clock was ahead. See "What a node cannot know". */
+    /** A pause ended early on a node whose clock was ahead. See "Nodes and network". */
     PAUSE_ENDS_EARLY,
-    /** An outdated or wrong answer from AWS hid an instance, its state, or the tag. See "What a node cannot know". */
+    /**
+     * An outdated or wrong answer from AWS hid an instance, its state, or the tag. In a cluster that had no tag yet, a node can
+     * then overwrite the tag of a restore, while another node still sets its data aside for that restore. Operators cannot
+     * prevent it.
+     */
     WRONG_AWS_ANSWER,
-    /** Several instances disappeared while the program reloaded or restarted. See "What a node cannot know". */
+    /**
+     * Several instances disappeared while the program reloaded or restarted, so it did not wait for EC2 to confirm the loss.
+     * Operators cannot prevent it.
+     */
     LOSS_DURING_RELOAD,
-    /** A node got no answer from AWS in time, and started the data of a replaced cluster. See "Restores". */
+    /**
+     * A node got no answer from AWS within 3 seconds, and started the data of a replaced cluster. If a majority of the old
+     * members start like this, they accept writes. Those writes later remain only in {@code member.old-DATE}. Operators cannot
+     * prevent it.
+     */
     AWS_UNREACHABLE,
     /** The other nodes accepted a write after the group was tagged by a restore with {@code --replace} that could not read them. See "Restores". */
     WRITE_DURING_RESTORE,
     /** The program could not read etcd's data directory. See "Disks and copies". */
     UNKNOWN_DATA_DIRECTORY,
-    /** etcd started without one-shot mode. See "Disks and copies". */
+    /**
+     * etcd started without one-shot mode. A node with wrong values then removes its member, but does not join again. See "Disks
+     * and copies".
+     */
     START_WITHOUT_ONCE,
     /** Nothing maintained the members and the tag between the starts of etcd. See "Without periodic mode". */
     NO_PERIODIC_MODE,
-    /** The instance was detached, or in the warm pool. See "What a node cannot know". */
+    /**
+     * The instance was detached, or in the warm pool. Nodes do not see its data, and neither repair nor promote its member. See
+     * "Restores".
+     */
     OUTSIDE_THE_GROUP,
     /** Most voters lost their data. See "What needs an operator". */
     MAJORITY_LOST,
-    /** A volume was rolled back, and the noted log entry could not reveal that. See "Disks and copies". */
+    /**
+     * A volume was rolled back, and the noted log entry could not reveal that. Either the volume lacks only the writes of the
+     * last 2 seconds, or of a time when periodic mode did not run, or the directory of the peers file was rolled back, too. See
+     * "Disks and copies".
+     */
     ROLLED_BACK_DISK,
-    /** A good member with a short log waited while other members failed. See "Damage". */
+    /**
+     * A good member with a short log waited while other members failed, which can require a restore. It needs AWS to find the
+     * others, also after a power failure. Operators cannot prevent it.
+     */
     SHORT_LOG,
     /** An operator had renamed the data, so the program ignored it. See "Move data away". */
     DATA_MOVED_AWAY,
@@ -61,7 +113,10 @@ public enum Excuse {
     SAME_IDS_AGAIN,
     /** A member lost its disk before the cluster listed it as started. See "What needs an operator". */
     LISTED_AS_UNSTARTED,
-    /** Wrong values got a majority before the node with the right ones had compared its data. See "Damage". */
+    /**
+     * Wrong values got a majority, because the comparison before a new vote missed them. The node with the right values keeps
+     * them only if it had compared its data before the new member joined. It had not, so it was rebuilt. See "Damage".
+     */
     WRONG_MAJORITY,
     /** The majority depends on members that joined after the last comparison that a node had the time for. See "Damage". */
     ONLY_NEW_WITNESSES,
@@ -73,13 +128,19 @@ public enum Excuse {
     ONLY_WRONG_DATA,
     /** The node with bad data was already rebuilt twice. See "What needs an operator". */
     REBUILT_TWICE,
-    /** A cluster formed in an untagged group, beside data that could not start. See "Forming and growing". */
+    /**
+     * A cluster formed in an untagged group, beside data that was too damaged to start. A node that proves such damage writes the
+     * tag, but that can be too late. See "Set the tag".
+     */
     UNTAGGED_DAMAGE,
-    /** The program was down, or got no correct answer, for nearly the whole timeout of the terminate hook. See "Shutdowns". */
+    /**
+     * The program was down, or got no correct answer from AWS or the instance metadata, for nearly the whole timeout of the
+     * terminate hook. The instance then ends with data that the cluster may need. See "What can cost data".
+     */
     HOOK_NOT_EXTENDED,
     /** The capacity was raised again during a shutdown. See "Shutdowns". */
     SHUTDOWN_CALLED_OFF,
-    /** During the shutdown, the tag named a restore or another cluster. See "Shutdowns". */
+    /** During the shutdown, the tag named a restore or another cluster, so the last snapshot may be missing. See "Shutdowns". */
     SHUTDOWN_OF_OTHER_CLUSTER,
     /** The store lost the last snapshot after it had accepted it. See "Shutdowns". */
     LAST_SNAPSHOT_DELETED,
@@ -101,13 +162,22 @@ public enum Excuse {
     ONE_OF_TWO_GIVEN_UP,
     /** A cluster that an operator gave up served again before its replacement had formed. See "What needs an operator". */
     GIVEN_UP_CLUSTER_RETURNS,
-    /** A full database refused the lock for membership changes. See "Nodes and network". */
+    /**
+     * A full database refused the lock for membership changes, so two nodes could change the members at the same time. Operators
+     * cannot prevent it.
+     */
     FULL_DATABASE,
-    /** EC2 did not know the instance, and the leader could not reach its member. See "What a node cannot know". */
+    /**
+     * EC2 did not know the instance, and the leader could not reach its member. The member is then removed, even if it still
+     * runs. Operators cannot prevent it.
+     */
     UNKNOWN_TO_EC2,
     /** A dead member had both a DNS name and a custom name. See "What needs an operator". */
     MEMBER_WITH_DNS_NAME,
-    /** A spot instance left the cluster just when another was released for a new root volume. See "What a node cannot know". */
+    /**
+     * A spot instance left the cluster just when another was released for a new root volume. A node does not know the spot
+     * notices of other instances. See "Forming and growing".
+     */
     INTERRUPTED_AT_ROOT_VOLUME,
     /** The group was too small to replace a root volume and keep its quorum. See "What needs an operator". */
     TOO_FEW_FOR_ROOT_VOLUME;

@@ -30,12 +30,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(QuietLog.class)
 final class ExcuseTest {
     @Test
-    void eachExcuseNamesASectionOfTheLimits() throws IOException {
+    void eachExcuseNamesASectionOfTheLimitsUnlessOperatorsCannotPreventIt() throws IOException {
         String limits = Files.readString(Path.of("docs/limits.md"));
-        List<String> explained = Pattern.compile("See \"(.+)\"\\. \\*/\\s+(\\w+)")
-                .matcher(Files.readString(Path.of("src/test/java/io/etcdaws/simulation/checker/Excuse.java")))
+        String unwrapped = Files.readString(Path.of("src/test/java/io/etcdaws/simulation/checker/Excuse.java"))
+                .replaceAll("\n +\\* ", " ");
+        List<String> explained = Pattern.compile("(?:See \"(.+)\"|Operators cannot prevent it)\\.\\s+\\*/\\s+(\\w+)")
+                .matcher(unwrapped)
                 .results()
-                .filter(it -> limits.contains("## " + it.group(1) + "\n"))
+                .filter(it -> it.group(1) == null || limits.contains("## " + it.group(1) + "\n"))
                 .map(it -> it.group(2))
                 .toList();
         assertEquals(Stream.of(Excuse.values()).map(Excuse::name).toList(), explained);

@@ -9,7 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the clusters that a moment may mean. Each cluster counts its own revisions, and a snapshot does not say how long its cluster served. */
+/**
+ * Finds the clusters that a moment may mean. Each cluster counts its own revisions, and a snapshot does not say how long its cluster
+ * served.
+ *
+ * <p>Limit: a cluster that has left no file in the backup is not known to {@code --revision}. {@code --at} knows it only from the
+ * group's tag, which a restore from a URL does not read.
+ */
 record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst) {
     /** The likeliest first; empty for the latest data, and for a revision that no cluster can have had. */
     List<ClusterId> of(Moment moment) {

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /**
  * What the voters have said about their data. Only a majority of all voters that agrees among itself can say that a member differs.
  *
+ * <p>Limit: after {@code etcdctl compact 0} and another compaction at the current revision, new damage is detected only after the
+ * next write.
+ *
  * @param readings may include those of learners. They never count for a majority, because their data is a copy
  * @param unread why a voter that was asked has no reading
  */

@@ -19,6 +19,10 @@ import java.util.Optional;
 /**
  * When the launch hook of this instance is extended: while the node waits for a restore, or runs one. A replacement would have to wait,
  * too. If a cluster may serve, the hook expires, so that the group replaces a node that fails to join.
+ *
+ * <p>Limit: the hook also expires if the node gets no answers from AWS for a whole timeout. A new node that finds both etcd ports
+ * closed on all members takes the cluster for lost. If the cause is a wrong port in its settings, the group replaces that node only
+ * at AWS's limit for the hook.
  */
 public final class LaunchHook {
     private static final String RESTORING = "a restore has not finished";
