@@ -101,13 +101,18 @@ final class ModelRegressionSimulationTest {
                 .assertReaches("EXCUSED INTERRUPTED_AT_ROOT_VOLUME");
     }
 
+    /**
+     * A member starts late, and must look up a detached one. AWS begins to fail between its scan and its look-up, which is 0.2 s before it
+     * would write its peers file. The end of the last step also ends the failures.
+     */
     @Test
     void aChangeOfMembersDuringALookUpIsExcused() {
-        KeptSchedule.of(2451, 5, Version.V3_5_OLD, 65_000, Option.HOOKS)
-                .at(2_960, Kind.INTERRUPT, 2, 15)
-                .at(11_432, Kind.AWS_LAGS, 1, 22)
-                .at(16_294, Kind.PAUSE_MACHINE, 2, 23)
-                .at(39_796, Kind.AWS_FAILS, 1, 32)
+        KeptSchedule.of(2, 5, Version.V3_5, 70_000)
+                .at(5_000, Kind.FULL_DISK, 1, 40)
+                .at(25_000, Kind.DETACH, 2, 1)
+                .at(47_700, Kind.AWS_FAILS, 0, 80)
+                .at(47_900, Kind.OPERATOR_REMOVES, 2, 1)
+                .at(51_300, Kind.AWS_LAGS, 0, 1)
                 .assertReaches("EXCUSED CHANGE_DURING_LOOK_UP");
     }
 
