@@ -345,8 +345,8 @@ class StackTest(DirectoryTest):
         (self.answers / "get-account-plan-state").write_text("echo PAID\nexit\n")
         for section, part, variables in (
             ("Grow or shrink", "ClusterSize=5", {}),
-            ("Upgrade etcd", "scripts/deploy", {"ETCD_URL": "https://example.com/new.tar.gz", "ETCD_SHA256": new}),
-            ("Upgrade etcd", "scripts/deploy", {"ETCD_URL": f"s3://bucket/a/etcd-{old}.tar.gz", "ETCD_SHA256": old}),
+            ("Install the new version", "scripts/deploy", {"ETCD_URL": "https://example.com/new.tar.gz", "ETCD_SHA256": new}),
+            ("Install the new version", "scripts/deploy", {"ETCD_URL": f"s3://bucket/a/etcd-{old}.tar.gz", "ETCD_SHA256": old}),
         ):
             commands = f"cd {self.directory}\n{runbooks.block(section, part)}"
             run("bash", "-ec", commands, text="yes\n", **self.environment, **variables)
@@ -368,7 +368,7 @@ class DocumentationTest(unittest.TestCase):
         tests = "".join(file.read_text() for file in (SCRIPTS / "lab").rglob("*.py"))
         books = runbooks.runbooks()
         books.pop(self.BY_HAND)
-        named = re.findall(r'\(?"([A-Z][a-z ]+)", "([^"]+)"', tests)
+        named = re.findall(r'\(?"([A-Z][a-z0-9 ]+)", "([^"]+)"', tests)
         run_ones = {runbooks.block(title, part.encode().decode("unicode_escape")) for title, part in named if title in books}
         self.assertEqual(set(), {commands for blocks in books.values() for commands in blocks} - run_ones)
 

@@ -35,7 +35,7 @@ def upgrade(cluster: SecureCluster, release: Release, command: str, code: int = 
 
 class EtcdUpgradeTest(unittest.TestCase):
     def test_aClusterOf34WithTlsIsUpgradedOneMinorVersionAtATimeWhileClientsWrite(self) -> None:
-        befores = {"3.5": block("Upgrade etcd", "SNAPSHOT_COUNT=10"), "3.6": block("Upgrade etcd", "SNAPSHOT_COUNT=\n"), "3.7": ":"}
+        befores = {"3.5": ":", "3.6": block("Clear v2 requests from the log", "SNAPSHOT_COUNT=10"), "3.7": ":"}
         with SecureCluster("once", etcd="ETCD_34") as cluster:
             first, other, _ = cluster.nodes
             self.assertIn("=https://", first.run("cat", "/etc/sysconfig/etcd-peers"))
@@ -46,7 +46,7 @@ class EtcdUpgradeTest(unittest.TestCase):
                 for version, before in befores.items():
                     for node in cluster.nodes:
                         cluster.run_block(node, before)
-                    said = upgrade(cluster, etcd_release(f"ETCD_{version.replace('.', '')}"), block("Upgrade etcd", "ssh"))
+                    said = upgrade(cluster, etcd_release(f"ETCD_{version.replace('.', '')}"), block("Install the new version", "ssh"))
                     self.assertEqual(3, said.count("saved /var/lib/etcd/before-upgrade-"))
                     self.assertEqual({version}, versions(cluster))
                 cluster.run_block(first, block("Restart etcd", "restart-etcd"))
@@ -60,7 +60,7 @@ class EtcdUpgradeTest(unittest.TestCase):
             first.run("sh", "-ec", f"rm {QUICKER_FILE.format('etcd')}; systemctl daemon-reload")  # each failed start costs CPU time
             # The first node already has this version installed, but does not run it yet.
             before = f'ssh root@{first.address} "etcd-aws setup --again --etcd $ETCD_ARCHIVE --etcd-sha256 $ETCD_SHA256"\n'
-            command = block("Upgrade etcd", "ssh").replace("5m", "20s").strip()
+            command = block("Install the new version", "ssh").replace("5m", "20s").strip()
             said = upgrade(cluster, broken_release(cluster.cloud.work), f"{before}{command} || {command}", code=1)  # a second attempt must also fail
             self.assertNotIn("\nupgraded\n", said)
             self.assertEqual(2, said.count("putting the old version and settings of etcd back"), said)

@@ -92,7 +92,7 @@ ALL = [
     java("undo", "backup", "UndoIT"),
     java("kubernetes", "backup", "KubernetesIT NamespaceIT", Tools.DEPLOY),
     java("kubernetes-evidence", "backup", "NamespaceEvidenceIT", Tools.DEPLOY),
-    java("upgrades", "maintenance membership", "DiskSpaceIT MixedReleasesIT UpgradeIT"),
+    java("upgrades", "maintenance membership", "DiskSpaceIT EtcdUpgradeIT MixedReleasesIT UpgradeIT"),
     java("status", "health node", "AdviceIT DoctorIT StatusIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
     java("first-hour", "sandbox", "FirstHourIT SandboxIT"),
     machines("machines-etcd-upgrade", "node maintenance", "runbooks_upgrade"),

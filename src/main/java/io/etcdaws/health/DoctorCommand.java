@@ -27,6 +27,7 @@ import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,8 +81,8 @@ public final class DoctorCommand implements Query {
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
                     .value(UPGRADE_TO)
-                    .ifPresent(version -> checks.addAll(
-                            Upgrade.to(version, seen, data.optionsOfEtcd(), hasV2Keys || data.hasV2Keys())));
+                    .ifPresent(version -> checks.addAll(Upgrade.to(
+                            version, seen, data.optionsOfEtcd(), hasV2Keys || data.hasV2Keys(), logOf(data))));
             return report(ClusterVerdict.of(seen), checks);
         } catch (CommandFailed e) {
             return report(UNOBSERVED, List.of(failed(e)));
@@ -92,6 +93,14 @@ public final class DoctorCommand implements Query {
                             CheckName.CERTIFICATES,
                             e,
                             Fix.of("correct etcd.tls or etcd.password-file, and run this as root"))));
+        }
+    }
+
+    private static Upgrade.Log logOf(EtcdData data) {
+        try {
+            return data.replaysV2Requests() ? Upgrade.Log.WITH_V2_REQUESTS : Upgrade.Log.WITHOUT_V2_REQUESTS;
+        } catch (IOException e) {
+            return Upgrade.Log.UNREADABLE;
         }
     }
 

@@ -32,7 +32,7 @@ public final class LabNode {
     private final String id;
     private final String address;
     private final Path directory;
-    private final Etcd version;
+    private volatile Etcd version;
     private final List<String> etcdFlags;
     private final Map<String, String> variables = new LinkedHashMap<>();
     private volatile List<String> program = Tools.runJar();
@@ -55,7 +55,7 @@ public final class LabNode {
         this.directory = directory.resolve(id);
         this.version = version;
         this.etcdFlags = new ArrayList<>(etcdFlags);
-        variables.put("PATH", Path.of(version.binary("etcd")).getParent() + ":/usr/bin:/bin");
+        variables.put("PATH", pathWith(version));
         variables.put("ETCD_AWS_PEERS_FILE_PATH", peersFile().toString());
         variables.put("JVM_OPTIONS", LESS_COMPILING);
         // A new cluster is formed sooner than by default.
@@ -112,6 +112,16 @@ public final class LabNode {
 
     public String variable(String name) {
         return Objects.requireNonNull(variables.get(name));
+    }
+
+    /** Installs another release of etcd and its tools for the next start. */
+    public LabNode withEtcd(Etcd next) {
+        version = next;
+        return with("PATH", pathWith(next));
+    }
+
+    private static String pathWith(Etcd version) {
+        return Path.of(version.binary("etcd")).getParent() + ":/usr/bin:/bin";
     }
 
     public LabNode withEtcdFlag(String flag) {

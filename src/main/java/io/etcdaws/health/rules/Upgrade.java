@@ -11,6 +11,13 @@ import java.util.Set;
 
 /** Finds what stands in the way of an upgrade of etcd to another minor version. */
 public final class Upgrade {
+    /** What etcd on this node replays from its write-ahead log when it starts. */
+    public enum Log {
+        WITHOUT_V2_REQUESTS,
+        WITH_V2_REQUESTS,
+        UNREADABLE
+    }
+
     private static final Set<String> REMOVED_IN_3_5 =
             Set.of("debug", "log-output", "log-package-levels", "experimental-backend-bbolt-freelist-type");
     private static final Set<String> REMOVED_IN_3_6 = Set.of("enable-v2", "experimental-enable-v2v3");
@@ -32,7 +39,7 @@ public final class Upgrade {
      * @param options those that etcd on this node was started with; empty if they cannot be seen
      * @param v2Keys whether its data has keys of the v2 API
      */
-    public static List<Check> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys) {
+    public static List<Check> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys, Log log) {
         Upgrade upgrade = new Upgrade(target);
         seen.etcdVersions().forEach(upgrade::checkVersion);
         upgrade.checkOptions(options);
@@ -40,6 +47,9 @@ public final class Upgrade {
             upgrade.fail(
                     "the data has keys of the v2 API, and " + target + " does not start with them",
                     "migrate or delete them; see \"Upgrade from etcd 2\" in docs/upgrades.md");
+        }
+        if (target.atLeast(3, 6)) {
+            upgrade.checkLog(log);
         }
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(
@@ -76,6 +86,16 @@ public final class Upgrade {
                 .forEach(option -> fail(
                         "etcd runs with " + option + ", which " + target + " does not know",
                         "remove it, or use the option that etcd --help names in its place"));
+    }
+
+    private void checkLog(Log log) {
+        if (log == Log.WITH_V2_REQUESTS) {
+            fail(
+                    "the write-ahead log on this node has requests of the v2 API, and " + target + " panics on them",
+                    "clear them before the upgrade; see \"Clear v2 requests from the log\" in docs/upgrades.md");
+        } else if (log == Log.UNREADABLE) {
+            fail("the write-ahead log on this node cannot be read", "run this as root");
+        }
     }
 
     /** The minor version of etcd 3 that does not start with this option any more. */

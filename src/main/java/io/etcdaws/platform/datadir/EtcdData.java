@@ -252,6 +252,11 @@ public final class EtcdData implements ReplaceableData {
         }
     }
 
+    /** Whether the next start of etcd replays requests of the v2 API that 3.6 refuses. */
+    public boolean replaysV2Requests() throws IOException {
+        return V2Requests.areReplayedFrom(WriteAheadLog.in(log));
+    }
+
     /** Reads in parts, because the file has no limit. */
     static boolean contains(Path file, String wanted) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {

@@ -77,6 +77,7 @@ public final class Field {
     public static final int METADATA_CLUSTER_ID = 2;
 
     // raftpb/raft.proto
+    public static final int ENTRY_TYPE = 1;
     public static final int ENTRY_TERM = 2;
     public static final int ENTRY_INDEX = 3;
     public static final int ENTRY_DATA = 4;

@@ -424,8 +424,27 @@ class CheckupTest {
         Scene scene =
                 Scene.running("a", "a leader version " + one, "b voter version " + one, "c voter version " + other);
         Set<String> options = option.isEmpty() ? Set.of() : Set.of(option);
-        List<Check> checks = Upgrade.to(EtcdVersion.parse(to), scene.observation(), options, v2Keys);
+        List<Check> checks = Upgrade.to(
+                EtcdVersion.parse(to), scene.observation(), options, v2Keys, Upgrade.Log.WITHOUT_V2_REQUESTS);
         assertEquals(blockers, checks.stream().filter(check -> !check.holds()).count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.5.32, 3.6, WITHOUT_V2_REQUESTS, ready for the upgrade",
+        "3.5.31, 3.6, WITHOUT_V2_REQUESTS, is too old",
+        "3.5.32, 3.6, WITH_V2_REQUESTS, has requests of the v2 API",
+        "3.5.32, 3.6, UNREADABLE, cannot be read",
+        "3.4.38, 3.5, WITH_V2_REQUESTS, ready for the upgrade"
+    })
+    void onlyAnUpgradeTo36RequiresALogWithoutV2Requests(String from, String to, Upgrade.Log log, String finding) {
+        Scene scene =
+                Scene.running("a", "a leader version " + from, "b voter version " + from, "c voter version " + from);
+
+        List<Check> checks = Upgrade.to(EtcdVersion.parse(to), scene.observation(), Set.of("data-dir"), false, log);
+
+        assertEquals(1, checks.size(), checks::toString);
+        assertTrue(checks.get(0).finding().contains(finding), checks::toString);
     }
 
     @Test

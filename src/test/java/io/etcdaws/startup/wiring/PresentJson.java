@@ -81,7 +81,7 @@ public final class PresentJson {
         Observation seen = Specimens.of(Observation.class).get(0);
         Checkup.Facts facts = Specimens.of(Checkup.Facts.class).get(0);
         List<Check> checks = new ArrayList<>(Checkup.of(seen, Defaults.POLICY.build(), facts));
-        checks.addAll(Upgrade.to(new EtcdVersion(3, 6), seen, Set.of(), false));
+        checks.addAll(Upgrade.to(new EtcdVersion(3, 6), seen, Set.of(), false, Upgrade.Log.WITHOUT_V2_REQUESTS));
         for (ExitCode code : ExitCode.values()) {
             checks.add(DoctorCommand.failed(new CommandFailed(code, Specimens.TEXT)));
         }
