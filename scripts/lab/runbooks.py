@@ -31,6 +31,12 @@ def block(section: str, part: str) -> str:
     return found
 
 
+def documents() -> list[Path]:
+    """The pages of the manual, and the other documents near the top. Tests and builds leave copies in target."""
+    found = (*ROOT.glob("*.md"), *ROOT.glob("*/*.md"), *ROOT.glob("docs/*/*.md"))
+    return [document for document in found if document.parent != ROOT / "target"]
+
+
 def anchors(document: Path) -> set[str]:
     """The anchors that GitHub generates for a document's headings, and those that it names itself."""
     prose = re.sub(r"^```.*?^```$", "", document.read_text(), flags=re.MULTILINE | re.DOTALL)

@@ -71,7 +71,7 @@ class BundleTest(DirectoryTest):
             self.assertNotRegex(template.read_text(), r"etcd-v\d", template.name)
 
     def test_noDocumentSaysThatNewStacksGetAnotherEtcd(self) -> None:
-        for document in (*ROOT.glob("*.md"), *ROOT.glob("*/*.md"), *ROOT.glob("docs/*/*.md")):
+        for document in runbooks.documents():
             stated = re.findall(r"(?i)(?:new (?:stack|cluster)s?|templates?)\s+(?:get|install|run)s?\s+(?:etcd\s+)?v?(\d+\.\d+\.\d+)", document.read_text())
             self.assertLessEqual(set(stated), {ETCD_VERSION}, document.name)
         self.assertRegex(run(SCRIPTS / "deploy", "--help"), rf"default for a new cluster: etcd\s+{re.escape(ETCD_VERSION)}\)")
@@ -373,5 +373,4 @@ class DocumentationTest(unittest.TestCase):
         self.assertEqual(set(), {commands for blocks in books.values() for commands in blocks} - run_ones)
 
     def test_everyLinkLeadsToAFileAndAHeading(self) -> None:
-        documents = [*ROOT.glob("*.md"), *ROOT.glob("*/*.md"), *ROOT.glob("docs/*/*.md")]
-        self.assertEqual([], [link for document in documents for link in runbooks.broken_links(document)])
+        self.assertEqual([], [link for document in runbooks.documents() for link in runbooks.broken_links(document)])
