@@ -93,7 +93,7 @@ ALL = [
     java("kubernetes", "backup", "KubernetesIT NamespaceIT", Tools.DEPLOY),
     java("kubernetes-evidence", "backup", "NamespaceEvidenceIT", Tools.DEPLOY),
     java("upgrades", "maintenance membership", "DiskSpaceIT EtcdUpgradeIT MixedReleasesIT UpgradeIT"),
-    java("status", "health node", "AdviceIT DoctorIT StatusIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
+    java("status", "health node", "AdviceIT DoctorIT StatusIT AuthenticationIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
     java("first-hour", "sandbox", "FirstHourIT SandboxIT"),
     machines("machines-etcd-upgrade", "node maintenance", "runbooks_upgrade"),
     machines("machines-service", "node", "periodic_service periodic_template"),
