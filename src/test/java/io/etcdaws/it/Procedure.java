@@ -28,7 +28,8 @@ public record Procedure(Path page, Map<String, String> variables) {
     public void run(LabNode node, String text) {
         String commands = block(text)
                 .replace("/etc/etcd-aws", node.directory().toString())
-                .replace(" -o etcd ", " ");
+                .replace(" -o etcd ", " ")
+                .replace(" &&\n" + SETUP, "\n" + SETUP);
         StringBuilder script = new StringBuilder();
         for (String line : commands.lines().toList()) {
             if (line.startsWith(SETUP)) {

@@ -29,7 +29,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
     public Usage usage() {
         return Usage.of("snapshot list", "List the group's snapshots, the newest first.")
                 .withDetails(
-                        "The text ends with a line for each cluster that has recorded changes: the spans in which any moment"
+                        "The text ends with a line for each cluster that has recorded changes: the spans in which any revision"
                                 + " can be restored, and how far the backup is behind.")
                 .withOptions(
                         BackupAccess.FROM,

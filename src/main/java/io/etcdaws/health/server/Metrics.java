@@ -178,7 +178,7 @@ public final class Metrics implements RoundListener {
                 at -> restorable().ifPresent(it -> at.call(it.gaps())));
         gauge(
                 "restorable_from_timestamp_seconds",
-                "The begin of the last span in which any moment can be restored, in seconds since 1970.",
+                "The begin of the last span in which any revision can be restored, in seconds since 1970.",
                 at -> restorable()
                         .flatMap(Restorable::last)
                         .ifPresent(it -> at.call((double) it.from().getEpochSecond())));
