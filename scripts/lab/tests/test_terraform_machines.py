@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from moto.iam.access_control import PermissionResult
 from moto.s3.models import s3_backends
 from werkzeug import Request, Response
 
@@ -59,6 +60,9 @@ class AppliedExample(CloudInitAccount):
         self.member_data = base64.b64decode(example.resource("module.etcd.aws_launch_template.members")["user_data"]).decode()
         self.client_data = example.resource("aws_instance.client")["user_data"]
         self.backup = example.resource("module.etcd.module.backup.aws_s3_bucket.backup")["bucket"]
+        # moto applies each Deny of a bucket's policy, whatever its condition. Ours are only for plain HTTP, and for actions that the role lacks.
+        bucket: Any = s3_backends[ACCOUNT]["aws"].get_bucket(self.backup)
+        bucket.get_permission = lambda action, resource: PermissionResult.NEUTRAL
         self.resolve(self.backup, example.resource("aws_s3_bucket.software")["bucket"])
 
     def user_data(self, instance: str) -> str:
