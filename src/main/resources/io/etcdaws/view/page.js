@@ -152,7 +152,7 @@ function drawEvent(event) {
   time.title = at.toLocaleString();
   setText(time, moment(at, new Date()));
   for (const fact of event.evidence) {
-    setAdvice(element.querySelector("ul").appendChild(document.createElement("li")), fact);
+    setText(element.querySelector("ul").appendChild(document.createElement("li")), fact);
   }
   element.querySelector(".rule").hidden = !event.rule;
   if (!event.rule && event.evidence.length === 0) {
