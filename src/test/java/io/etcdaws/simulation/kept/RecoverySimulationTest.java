@@ -40,6 +40,24 @@ final class RecoverySimulationTest {
                 .assertReaches("the automatic recovery on .* to give way", "operator +the restore on .* is done");
     }
 
+    /** That voter has writes that the backup lacks. */
+    @Test
+    void aVoterOnAHostOfTheOperatorPreventsARecovery() {
+        KeptSchedule.of(
+                        -5213112403463032077L,
+                        2,
+                        Version.V3_5_OLD,
+                        160_146,
+                        Option.HOOKS,
+                        Option.ADDRESSES_REUSED,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RECOVERY)
+                .at(32_237, Kind.OPERATOR_HOST, 0, 36)
+                .at(66_543, Kind.LOSE_ALL, 4, 27)
+                .assertReaches("LOSE_ALL", "the automatic recovery waits, because it cannot read the data of member");
+    }
+
     /** A sign with the node's time would be later than all others, and make any data look recent. */
     @Test
     void aWrongClockDatesNoSignWhileTheStoreFails() {

@@ -88,6 +88,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
     public Optional<Problem> objection(Choice choice, Candidate data) {
         return ofOperator()
                 .or(this::ofLoss)
+                .or(this::ofUnknownMachines)
                 .or(() -> ofUnreadNodes(choice))
                 .or(() -> ofSource(data))
                 .or(() -> ofAge(choice, data));
@@ -185,6 +186,16 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
     private boolean isLastCluster(ClusterId cluster) {
         return tag().names(cluster)
                 || (restoringOn().isPresent() && tag().replaced().contains(cluster.toString()));
+    }
+
+    /** A member without a known instance may still run, and have the newest writes. */
+    private Optional<Problem> ofUnknownMachines() {
+        return memberLists()
+                .flatMap(List::stream)
+                .filter(seat -> seat.instance().isEmpty())
+                .findFirst()
+                .flatMap(seat ->
+                        byHand("it cannot read the data of member " + seat.member() + ", whose instance is not known"));
     }
 
     /** The members may have changed after the last sign, so every instance that exists must show what it has. */

@@ -157,6 +157,16 @@ class RecoveringTest {
     }
 
     @Test
+    void waitsForAMemberThatIsLeftOnAnUnknownMachine() {
+        Member elsewhere = Samples.member(4, "etcd-d", "http://etcd-d.example:2380");
+        members = List.of(B, C, elsewhere);
+        terminate(8, 2, 3);
+        backup(100);
+
+        assertWaits("cannot read the data of member " + elsewhere.id());
+    }
+
+    @Test
     void waitsIfTheBackupHadFailedBeforeTheLoss() {
         loseAll(8);
         backup(40);
