@@ -64,7 +64,7 @@ class SignFilesTest {
 
         IOException refusal = assertThrows(IOException.class, () -> files().read(T0));
 
-        assertTrue(refusal.getMessage().contains("is not a whole list of members"));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("is not a whole list of members"));
     }
 
     private SignFiles files() {

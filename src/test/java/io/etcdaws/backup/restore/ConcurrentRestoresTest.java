@@ -49,7 +49,8 @@ class ConcurrentRestoresTest extends RestoreFixture {
         CommandFailed refusal = assertThrows(CommandFailed.class, () -> restore("latest", false));
 
         assertTrue(
-                refusal.getMessage().contains("another run on this node has ended that restore"), refusal.getMessage());
+                String.valueOf(refusal.getMessage()).contains("another run on this node has ended that restore"),
+                refusal.getMessage());
         assertEquals("restored", inPlace());
     }
 }
