@@ -2,6 +2,7 @@ package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.jobs.BackupParts;
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.recovery.Countdown;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Recovering;
 import io.etcdaws.backup.rules.recovery.RecoveryNews;
@@ -32,7 +33,6 @@ import java.util.function.Supplier;
 public final class RecoveryJob implements Job<RecoveryJob.State> {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
-    private static final Duration UNTIL_ANNOUNCED_AGAIN = Duration.ofMinutes(3);
     private static final Duration DEADLINE = Duration.ofHours(4);
 
     /** A refused restore may have read much of the backup. So it may take only a small part of the time. */
@@ -51,9 +51,6 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
             Optional<Instant> begins,
             Instant nextLook,
             Optional<Problem> news) {}
-
-    /** The end of {@code recovery.after}. It is on both clocks, so that a message does not change with the wall clock. */
-    public record Countdown(Instant end, Instant byWallClock) {}
 
     private final BackupParts parts;
     private final Supplier<RestoreAccess> restores;
@@ -111,9 +108,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         Instant began = parts.clock().instant();
         Recovering rule = new Recovering(
                 occasion.seen(), LastSigns.NONE, before.ended(), occasion.agreement(), parts.wallClock());
-        // A short obstacle, such as an instance that boots, does not begin the countdown again.
-        Optional<Countdown> countdown =
-                before.countdown().filter(it -> began.isBefore(it.end().plus(UNTIL_ANNOUNCED_AGAIN)));
+        Optional<Countdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
         try (RestoreAccess access = restores.get()) {
             rule = gather(rule, occasion, access.ports());
@@ -164,20 +159,19 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         if (store.isPresent()) {
             life = life.and(new SignFiles(store.get().group()).read(then));
         }
-        Set<InstanceId> ids = new Recovering(seen, life, known.ended(), known.agreement(), then).toLookUp();
+        Recovering rule = known.knowing(life);
+        Set<InstanceId> ids = rule.toLookUp();
         Collection<Instance> answer =
                 ids.isEmpty() ? List.of() : ports.aws().lookUp(ids, seen).values();
         Instant now = then.plus(Duration.between(asked, parts.clock().instant()));
-        return new Recovering(seen, life, known.ended().with(answer, now, store.isPresent()), known.agreement(), now);
+        return rule.told(answer, now, store.isPresent());
     }
 
     /** Until its time, an attempt ends with the choice of the data. The countdown begins when that first succeeds. */
     private State attempt(Recovering rule, Optional<Countdown> running, AutomaticRestore restore)
             throws CommandFailed, IOException {
         Instant began = parts.clock().instant();
-        if (Recovering.isInterruptedHere(rule.seen())
-                || running.filter(it -> !began.isBefore(it.end().plus(rule.turn())))
-                        .isPresent()) {
+        if (rule.isDue(running, began)) {
             return restore(rule, running, restore);
         }
         Recovery planned = restore.foresee();

@@ -16,7 +16,6 @@ import io.etcdaws.platform.jobs.Occasion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -74,7 +73,10 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
-        return Work.when(isOn() && occasion.hasReached(state.nextSign()) && mayVouch(occasion), DEADLINE, () -> {
+        boolean isDue = isOn()
+                && occasion.hasReached(state.nextSign())
+                && SignOfLife.mayBeGiven(occasion.seen(), occasion.agreement());
+        return Work.when(isDue, DEADLINE, () -> {
             State after = step(state, occasion.seen());
             return any -> after;
         });
@@ -84,11 +86,8 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         return parts.settings().recoverAfter().isPresent();
     }
 
-    private static boolean mayVouch(Occasion occasion) {
-        return occasion.seen()
-                .identity()
-                .filter(own -> !occasion.agreement().differs(own))
-                .isPresent();
+    private boolean hasStore() {
+        return parts.settings().snapshots().location().isPresent();
     }
 
     private State step(State before, Observation seen) {
@@ -109,7 +108,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         Instant nextCleanup = before.nextCleanup();
         Optional<String> failure = Optional.empty();
         try {
-            if (parts.settings().snapshots().location().isPresent()) {
+            if (hasStore()) {
                 Snapshots snapshots = parts.store().snapshots(seen);
                 boolean cleansUp = !asked.isBefore(nextCleanup);
                 if (cleansUp) {
@@ -117,26 +116,25 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
                     ahead = Optional.of(Duration.between(parts.clock().instant(), told));
                 }
                 SignFiles files = new SignFiles(snapshots.group());
-                files.write(signOf(read, asked, ahead), members);
+                SignOfLife sign = signOf(read, asked, ahead).orElseThrow();
+                files.write(sign, members);
                 if (cleansUp) {
-                    files.prune(signOf(read, asked, ahead));
+                    files.prune(sign);
                     nextCleanup = asked.plus(BETWEEN_CLEANUPS);
                 }
             }
         } catch (IOException e) {
             failure = Optional.of(JobFailure.reason(e));
         }
-        if (failure.isPresent() && ahead.isEmpty()) {
-            // This node's clock may be ahead of the store's. Such a sign would make old data look recent.
-            return new State(before.life(), nextSign, nextCleanup, ahead, failure);
-        }
-        LastSigns life = before.life().and(new LastSigns(List.of(signOf(read, asked, ahead)), members));
+        LastSigns life = signOf(read, asked, ahead)
+                .map(sign -> before.life().and(new LastSigns(List.of(sign), members)))
+                .orElse(before.life());
         return new State(life, nextSign, nextCleanup, ahead, failure);
     }
 
-    private SignOfLife signOf(ChangeSource.Confirmed read, Instant asked, Optional<Duration> storeAhead) {
-        Instant at = storeAhead.map(asked::plus).orElseGet(() -> parts.clock().toWallClock(asked));
-        return new SignOfLife(at.truncatedTo(ChronoUnit.MILLIS), read.cluster(), read.revision());
+    private Optional<SignOfLife> signOf(ChangeSource.Confirmed read, Instant asked, Optional<Duration> storeAhead) {
+        return SignOfLife.timeOf(asked, parts.clock().toWallClock(asked), hasStore(), storeAhead)
+                .map(at -> new SignOfLife(at, read.cluster(), read.revision()));
     }
 
     @Override

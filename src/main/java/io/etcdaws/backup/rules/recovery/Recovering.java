@@ -22,6 +22,7 @@ import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +71,15 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         return new Recovering(later, life, ended, agreement, now);
     }
 
+    public Recovering knowing(LastSigns signs) {
+        return new Recovering(seen, signs, ended, agreement, now);
+    }
+
+    /** Adds an {@linkplain Terminations#with answer of EC2}, and moves on to its time. */
+    public Recovering told(Collection<Instance> answer, Instant at, boolean isStoresTime) {
+        return new Recovering(seen, life, ended.with(answer, at, isStoresTime), agreement, at);
+    }
+
     /** The instances that the rule needs EC2's answer about. */
     public Set<InstanceId> toLookUp() {
         return Stream.concat(
@@ -92,6 +102,16 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
                 .or(() -> ofUnreadNodes(choice))
                 .or(() -> ofSource(data))
                 .or(() -> ofAge(choice, data));
+    }
+
+    /**
+     * Whether this node has waited long enough for an operator, and for the nodes with earlier turns.
+     *
+     * @param time on the monotonic clock
+     */
+    public boolean isDue(Optional<Countdown> announced, Instant time) {
+        return isInterruptedHere(seen)
+                || announced.filter(it -> !time.isBefore(it.end().plus(turn()))).isPresent();
     }
 
     /** How much later than the first node this node begins. */

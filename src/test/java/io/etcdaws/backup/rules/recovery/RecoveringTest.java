@@ -277,6 +277,24 @@ class RecoveringTest {
     }
 
     @Test
+    void beginsOnlyAfterAnAnnouncementAndTheEarlierTurns() {
+        survives(4, 100);
+        Optional<Countdown> announced = Optional.of(new Countdown(T0, NOW));
+
+        assertFalse(rule().isDue(Optional.empty(), NOW));
+        assertFalse(rule().isDue(announced, T0.plusSeconds(14)));
+        assertTrue(rule().isDue(announced, T0.plusSeconds(15)));
+    }
+
+    @Test
+    void aRecoveryThatIsThreeMinutesLateIsAnnouncedAgain() {
+        Countdown announced = new Countdown(T0, NOW);
+
+        assertTrue(announced.stillCountsAt(T0.plusSeconds(179)));
+        assertFalse(announced.stillCountsAt(T0.plusSeconds(180)));
+    }
+
+    @Test
     void anAnnouncementNamesTheNodeThatMayBeginEarlier() {
         loseAll(8);
         backup(100);

@@ -1,0 +1,19 @@
+package io.etcdaws.backup.rules.recovery;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The time that an operator has to prevent an announced recovery.
+ *
+ * @param end the end of {@code recovery.after}, on the monotonic clock
+ * @param byWallClock the same moment for messages, which must not change with the wall clock
+ */
+public record Countdown(Instant end, Instant byWallClock) {
+    private static final Duration UNTIL_ANNOUNCED_AGAIN = Duration.ofMinutes(3);
+
+    /** A short obstacle, such as an instance that boots, does not begin the countdown again. A long one does. */
+    public boolean stillCountsAt(Instant now) {
+        return now.isBefore(end.plus(UNTIL_ANNOUNCED_AGAIN));
+    }
+}

@@ -1,0 +1,44 @@
+package io.etcdaws.backup.rules.recovery;
+
+import static io.etcdaws.Samples.T0;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SignOfLifeTest {
+    private static final Instant BY_NODE = T0.plusSeconds(3600);
+
+    @Test
+    void aMemberWhoseDataDiffersGivesNoSign() {
+        Observation seen = Scene.running("a")
+                .data("member 1 of c1")
+                .nodes("a leader", "b voter", "c voter")
+                .observation();
+
+        assertTrue(SignOfLife.mayBeGiven(seen, Agreement.UNKNOWN));
+        assertFalse(SignOfLife.mayBeGiven(
+                seen, new Agreement(Agreement.Verdict.DIFFERS, seen.identity(), Optional.empty(), List.of())));
+    }
+
+    @Test
+    void hasTheTimeOfTheStore() {
+        assertEquals(
+                Optional.of(T0.plusSeconds(7)),
+                SignOfLife.timeOf(T0, BY_NODE, true, Optional.of(Duration.ofSeconds(7))));
+    }
+
+    @Test
+    void hasTheTimeOfTheNodeOnlyIfThereIsNoStore() {
+        assertEquals(Optional.of(BY_NODE), SignOfLife.timeOf(T0, BY_NODE, false, Optional.empty()));
+        assertEquals(Optional.empty(), SignOfLife.timeOf(T0, BY_NODE, true, Optional.empty()));
+    }
+}
