@@ -82,6 +82,8 @@ public enum Guard {
     SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectJob", "hasProof", Permits.FALSE),
     ROLLBACK_IS_NOTICED("model.StoppedData", "rolledBackFrom", Permits.EMPTY),
     SHUTDOWN_STOPS_ETCD("model.LastSnapshot", "endsEtcd", Permits.FALSE),
+    RESTORE_WAITS_FOR_ALL_NODES("membership.rules.Restoring$Start", "isAllowedAfter", Permits.TRUE),
+    RECOVERY_IS_ANNOUNCED("backup.rules.recovery.Recovering", "isDue", Permits.TRUE),
     RECOVERY_WAITS_FOR_PAUSE("backup.rules.recovery.Recovering", "ofPause", Permits.EMPTY),
     NO_RECOVERY_IN_SHUTDOWN("backup.rules.recovery.Recovering", "ofShutdown", Permits.EMPTY),
     OPERATORS_RESTORE_GOES_FIRST("backup.rules.recovery.Recovering", "ofOperatorsRestore", Permits.EMPTY),

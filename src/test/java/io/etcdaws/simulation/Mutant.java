@@ -245,6 +245,14 @@ public final class Mutant {
                         .caughtBy("WrongSnapshotsAreMarked");
             case ROLLBACK_IS_NOTICED ->
                 then(Kind.ROLL_BACK_NEEDED_DISK, 1, 10_000, 20_000, 30).caughtBy("NoWriteIsLost");
+            // Without their turns, all nodes begin when the pause ends.
+            case RESTORE_WAITS_FOR_ALL_NODES ->
+                recoversAfter(Kind.LOSE_ALL)
+                        .then(Kind.PAUSE_GROUP, 0, 25_000, 26_000, 10)
+                        .alsoWithout(Guard.RECOVERY_IS_ANNOUNCED)
+                        .lastingLong()
+                        .caughtBy("OneRestoreFinishes");
+            case RECOVERY_IS_ANNOUNCED -> recoversAfter(Kind.LOSE_ALL).caughtBy("OperatorGoesFirst");
             case RECOVERY_WAITS_FOR_PAUSE ->
                 recoversAfter(Kind.LOSE_ALL)
                         .then(Kind.PAUSE_GROUP, 0, 42_000, 45_000, 20)
