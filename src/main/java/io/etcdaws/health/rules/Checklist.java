@@ -5,15 +5,19 @@ import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ShellCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Collects the results of a {@link Checkup}, and puts each condition under its check. */
 final class Checklist {
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
     private static final Fix AWAIT_RECOVERY = Fix.of("wait for the automatic recovery");
+    private static final Fix FOLLOW_RECOVERY = Fix.of("follow the fix for the automatic recovery");
 
     private final Facts facts;
     private final List<Condition> conditions;
@@ -56,12 +60,27 @@ final class Checklist {
         String first = mayFollow
                 ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
                 : "";
-        checks.add(Check.failed(name, finding, isMendedByRecovery(name) ? AWAIT_RECOVERY : fix.after(first)));
+        checks.add(Check.failed(name, finding, leftToRecovery(name, fix).orElse(fix.after(first))));
     }
 
-    private boolean isMendedByRecovery(CheckName name) {
-        return Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)
-                && conditions.stream().anyMatch(it -> it.kind() == Condition.Kind.RECOVERY_BEGINS);
+    /** A recovery has read the backup's files, so it knows better than these checks whether a plain restore works. */
+    private Optional<Fix> leftToRecovery(CheckName name, Fix fix) {
+        if (!Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)) {
+            return Optional.empty();
+        }
+        if (conditions.stream().anyMatch(it -> it.kind() == Condition.Kind.RECOVERY_BEGINS)) {
+            return Optional.of(AWAIT_RECOVERY);
+        }
+        boolean needsOtherRestore = conditions.stream()
+                .filter(it -> it.kind() == Condition.Kind.RECOVERY_WAITS)
+                .flatMap(it -> it.fix().commands().stream().map(ShellCommand::words))
+                .anyMatch(words -> words.contains("restore") && !words.equals(OwnCommand.RESTORE_LATEST.words()));
+        return Optional.of(FOLLOW_RECOVERY).filter(any -> needsOtherRestore && onlyRestoresHere(fix));
+    }
+
+    private static boolean onlyRestoresHere(Fix fix) {
+        return fix.commands().equals(List.of(OwnCommand.RESTORE_LATEST))
+                && fix.steps().stream().allMatch(step -> step.on().isEmpty());
     }
 
     void reportConditions(CheckName name) {

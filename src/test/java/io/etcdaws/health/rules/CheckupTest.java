@@ -12,6 +12,7 @@ import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.health.rules.Checkup.Facts;
@@ -146,6 +147,20 @@ class CheckupTest {
         open = Optional.of(
                 List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryNews.waits(Problem.of("of a pause")))));
         assertTrue(fixes(lost).toString().contains("snapshot restore latest"));
+    }
+
+    @Test
+    void doesNotAdviseTheRestoreThatARecoveryWasRefused() {
+        Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
+        RestoreCall older = RestoreCall.of(RestoreCall.LATEST).at(Moment.atRevision(91));
+        Problem refusal = new Problem("a file is damaged", Fix.of("restore older data", older));
+        open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryNews.waits(refusal))));
+
+        assertEquals(
+                List.of(refusal.fix().toString()),
+                fixes(lost).stream()
+                        .filter(it -> it.contains("snapshot restore"))
+                        .toList());
     }
 
     @Test
