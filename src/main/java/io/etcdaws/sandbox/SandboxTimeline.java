@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,7 +20,7 @@ final class SandboxTimeline {
             Pattern.compile("decided to (?!stop)(.+?): (.+) \\(rule (rebuild-member|set-aside-old-data)\\)");
 
     private static final Pattern RECOVERY = Pattern.compile(
-            "(?<!resolved: )(?:the automatic recovery (?:begins|waits)|automatic recovery: ).*?(?=\\. To fix| \\(condition |$)");
+            "(?<!resolved: )(?:the automatic recovery (?:begins on|waits)|automatic recovery: ).*?(?=\\. To fix|\\. [^.]*:$| \\(condition |$)");
 
     private final Reporter reporter;
     private SandboxState before;
@@ -77,12 +78,15 @@ final class SandboxTimeline {
                                 rule,
                                 List.of(repair.group(2))));
             }
-            Matcher recovery = RECOVERY.matcher(line);
-            if (recovery.find()) {
-                before.find(machine.id())
-                        .forEach(node -> reporter.report(Topic.DECISION, node.name() + ": " + recovery.group()));
-            }
+            recoveryIn(line)
+                    .ifPresent(news -> before.find(machine.id())
+                            .forEach(node -> reporter.report(Topic.DECISION, node.name() + ": " + news)));
         }
+    }
+
+    /** Without advice, whose command is in the next line of the log. */
+    static Optional<String> recoveryIn(String line) {
+        return RECOVERY.matcher(line).results().findFirst().map(MatchResult::group);
     }
 
     private void tellNode(NodeState node) {

@@ -35,6 +35,22 @@ class SandboxTimelineTest {
     }
 
     @Test
+    void reportsARecoveryWithoutSentencesThatIntroduceACommand() {
+        assertEquals(
+                Optional.of("the automatic recovery begins on this node at noon. It is lost"),
+                SandboxTimeline.recoveryIn(
+                        "WARN the automatic recovery begins on this node at noon. It is lost. To fix: pause:"));
+        assertEquals(
+                Optional.of("automatic recovery: etcd does not serve yet"),
+                SandboxTimeline.recoveryIn(
+                        "INFO automatic recovery: etcd does not serve yet. If its unit does not run, start it:"));
+        assertEquals(
+                Optional.empty(),
+                SandboxTimeline.recoveryIn(
+                        "To fix: the automatic recovery begins again. Only if status says that it waits, run on one node:"));
+    }
+
+    @Test
     void saysNothingIfNothingIsNew() {
         assertEquals(List.of(), follow(converged()));
     }
