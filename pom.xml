@@ -654,6 +654,8 @@
                 <copy file="${project.build.directory}/shrunk.jar" tofile="${project.build.directory}/plain.jar" overwrite="true"/>
                 <property name="tools" refid="maven.plugin.classpath"/>
                 <exec executable="${java.home}/bin/java" failonerror="true">
+                  <!-- Unlike ProGuard, this step is too short to benefit from the C2 compiler. -->
+                  <arg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
                   <arg value="-cp"/>
                   <arg value="${tools}"/>
                   <arg file="${project.basedir}/src/main/packaging/PlainLambdas.java"/>
