@@ -81,10 +81,12 @@ class StopFirstIT extends RestoringTest {
         others.forEach(
                 other -> other.etcdctl("defrag").succeeded()); // Commits the database, so that the kill loses nothing.
         others.forEach(other -> other.machine().powerOff());
-        live.running().forEach(it -> it.machine().boot());
+        // If AWS answers late, members start with their own data. Two of them would be a quorum.
+        List.of(node, others.get(0)).forEach(it -> it.machine().boot());
 
         assertEnds(7, "has newer data than the plan showed", node.run(command));
 
+        others.get(1).machine().boot();
         Awaitility.await("the write")
                 .until(() -> node.etcdctl("get", "k").stdout().equals("k\nlate\n"));
     }
