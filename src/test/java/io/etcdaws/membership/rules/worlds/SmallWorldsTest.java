@@ -70,6 +70,7 @@ class SmallWorldsTest {
             pause: wait until safe
             promote-learner: change membership, wait for other node
             rebuild-member: change membership, transfer leadership
+            recover-cluster: proceed
             refuse-copied-data: refuse, stop etcd
             refuse-data-without-log: refuse
             refuse-second-cluster: refuse, stop etcd, wait until safe
@@ -99,6 +100,7 @@ class SmallWorldsTest {
             }
             checkStartWithoutPeers(world);
             checkDefragmentation(world);
+            checkRecovery(world);
         });
         assertEquals(Map.of(), broken);
         assertTrue(worlds >= AT_LEAST, worlds + " worlds only");
@@ -202,6 +204,13 @@ class SmallWorldsTest {
         disk.move(world.seen, view, FormerLeaders.NONE).ifPresent(move -> {
             noteReached(Rule.LEAVE_SLOW_DISK, move.intervention().kind());
             noteBroken(MaintenanceInvariants.brokenBy(move, world), move, world);
+        });
+    }
+
+    private void checkRecovery(World world) {
+        RecoveryInWorld.of(world).filter(RecoveryInWorld::proceeds).ifPresent(recovery -> {
+            noteReached(Rule.RECOVER_CLUSTER, "proceed");
+            noteBroken(recovery.broken(), "a recovery of " + recovery.members(), world);
         });
     }
 
