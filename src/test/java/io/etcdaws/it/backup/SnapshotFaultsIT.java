@@ -158,6 +158,8 @@ class SnapshotFaultsIT extends WholeProgramTest {
         Files.writeString(description, new Snapshot(id, id.at(), 500, 0, "", "3.5.16", List.of()).toJson());
         Files.createFile(location.resolve(group.name() + "/" + id + ".db.gz"));
         String advice = "etcd-aws snapshot restore " + id + " --replace";
+        // No round waits for the warning, so it needs the time that the default gives it.
+        node.without("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN");
 
         String log = node.run("--once").stderr();
         node.startEtcd();
