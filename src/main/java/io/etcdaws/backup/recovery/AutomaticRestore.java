@@ -81,7 +81,7 @@ final class AutomaticRestore implements Restore.Gate {
     public Optional<Recovery> admit(Choice choice, Candidate data, Observation seen) throws CommandFailed {
         rule = rule.seeing(seen);
         refuse(rule.objection(choice, data));
-        return Optional.of(rule.recordOf(data));
+        return Optional.of(rule.recordOf(choice, data));
     }
 
     /** The line is written before the data can serve, so that no killed process leaves a recovery without one. */

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -136,13 +137,13 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
     }
 
     /** The record of a restore that has no {@link #objection(Choice, Candidate) objection}. */
-    public Recovery recordOf(Candidate data) {
+    public Recovery recordOf(Choice choice, Candidate data) {
         return new Recovery(
                 now,
                 data.isStored() ? Recovery.Source.BACKUP : Recovery.Source.MEMBER,
                 data.version().revision(),
                 life.completeUntil(data.version()).orElseThrow(),
-                lastServed(voters(), voters().size()));
+                Collections.max(List.of(lastServed(voters(), voters().size()), lastUnseen(choice))));
     }
 
     /** What EC2 says about the voters, as a sentence. */

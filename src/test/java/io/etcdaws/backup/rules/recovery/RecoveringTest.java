@@ -88,6 +88,16 @@ class RecoveringTest {
     }
 
     @Test
+    void statesTheSecondsInWhichOneOfTwoVotersMayHaveServedAlone() {
+        members = List.of(B, C);
+        terminate(10, 2);
+        terminate(19, 3);
+        backup(100);
+
+        assertEquals(T0.plusSeconds(19), recovery().lostAt());
+    }
+
+    @Test
     void restoresAGroupOfOne() {
         members = List.of(Samples.member(2));
         terminate(3, 2);
@@ -499,7 +509,7 @@ class RecoveringTest {
 
     private Recovery recovery() {
         assertEquals(Optional.empty(), objection());
-        return rule().recordOf(choice().chosen().orElseThrow().data());
+        return rule().recordOf(choice(), choice().chosen().orElseThrow().data());
     }
 
     private void assertWaits(String because) {
