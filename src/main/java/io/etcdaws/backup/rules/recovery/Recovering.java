@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -138,12 +137,14 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
 
     /** The record of a restore that has no {@link #objection(Choice, Candidate) objection}. */
     public Recovery recordOf(Choice choice, Candidate data) {
+        Instant lost = lastServed(voters(), voters().size());
+        Instant unseen = lastUnseen(choice);
         return new Recovery(
                 now,
                 data.isStored() ? Recovery.Source.BACKUP : Recovery.Source.MEMBER,
                 data.version().revision(),
                 life.completeUntil(data.version()).orElseThrow(),
-                Collections.max(List.of(lastServed(voters(), voters().size()), lastUnseen(choice))));
+                unseen.isAfter(lost) ? unseen : lost);
     }
 
     /** What EC2 says about the voters, as a sentence. */
