@@ -104,7 +104,7 @@ class RecoveryIT extends WholeProgramTest {
 
         JsonObject recovery = group.assertRecoveredFrom("backup", group.node(2));
         // EC2 gives whole seconds, and the last sign of life may be within that second.
-        long afterTermination = Duration.between(terminationOf(lost.get(1), lab), time(recovery, "lostAt"))
+        long afterTermination = Duration.between(terminationOf(lost.get(2), lab), time(recovery, "lostAt"))
                 .toSeconds();
         assertTrue(afterTermination == 0 || afterTermination == 1, recovery::toString);
         Awaitility.await("the launch hooks")

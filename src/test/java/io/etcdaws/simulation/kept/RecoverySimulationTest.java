@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups with automatic recovery. */
 @ExtendWith(QuietLog.class)
@@ -17,6 +18,7 @@ final class RecoverySimulationTest {
     private static final long LOSS = 50_000;
     private static final String BEGINS = "begins an automatic recovery";
     private static final String IS_BACK = "the cluster is back without an operator";
+    private static final String ONE_MEMBER = "members are now \\[[^,]*]";
 
     @ParameterizedTest
     @CsvSource({"1, LOSE_ALL, the backup", "3, LOSE_MAJORITY, the last member", "7, LOSE_ALL, the backup"})
@@ -68,6 +70,34 @@ final class RecoverySimulationTest {
                 .at(150_000, Kind.LOSE_MAJORITY, 0, 2)
                 .assertReaches(
                         "LOSE_MAJORITY", "i-00000001 +reports: the automatic recovery waits, because the best data");
+    }
+
+    @Test
+    void theStatedSecondsCoverAVoterThatHasServedAloneAfterTheLastSign() {
+        KeptSchedule.of(
+                        -765378995736726339L,
+                        2,
+                        Version.V3_4,
+                        135_972,
+                        Option.JOIN_AS_VOTER,
+                        Option.HOOKS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RECOVERY)
+                .at(25_791, Kind.SCALE_TO_ONE, 0, 12)
+                .at(42_241, Kind.LOSE_ALL, 1, 9)
+                .assertReaches(ONE_MEMBER, "LOSE_ALL", BEGINS, "converged");
+    }
+
+    /** To a node that reads the last sign, the terminations of the voters that left look like the loss. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void aGroupThatShrinksWhileTheStoreFailsIsNotRecoveredFromOldData(int nodes) {
+        KeptSchedule.of(1, nodes, Version.V3_5, 240_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS)
+                .at(60_000, Kind.BUCKET_FAILS, 0, 125)
+                .at(61_000, Kind.SCALE_TO_ONE, 0, 12)
+                .at(180_000, Kind.LOSE_ALL, 0, 1)
+                .assertReaches(ONE_MEMBER, "LOSE_ALL", "the automatic recovery waits, because the best data");
     }
 
     private static KeptSchedule group(int nodes) {

@@ -285,7 +285,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
 
     /**
      * Until when the cluster may have served without a member whose data the restore has read. If there is none, the members may also have
-     * changed once after the last sign: a learner may have got its vote, and a voter may have left.
+     * changed after the last sign, so that any of them was the only voter in the end.
      */
     private Instant lastUnseen(Choice choice) {
         List<Seat> unseen = voters().stream()
@@ -300,7 +300,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         List<Seat> gone = life.members().stream()
                 .filter(it -> it.votes() || ended.has(it))
                 .toList();
-        Instant possible = lastServed(gone, voters().size() - 1);
+        Instant possible = lastServed(gone, 1);
         return proven.filter(possible::isAfter).orElse(possible);
     }
 

@@ -98,6 +98,16 @@ class RecoveringTest {
     }
 
     @Test
+    void waitsIfTheLastOfThreeVotersMayHaveServedAloneForLong() {
+        members = List.of(B, C, Samples.member(4));
+        terminate(10, 2, 3);
+        terminate(600, 4);
+        backup(100);
+
+        assertWaits("may have served until 2026-01-01T12:10:00Z");
+    }
+
+    @Test
     void restoresAGroupOfOne() {
         members = List.of(Samples.member(2));
         terminate(3, 2);
