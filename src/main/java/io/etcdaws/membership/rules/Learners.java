@@ -3,11 +3,16 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds learners to promote or remove. */
 record Learners(ClusterView view, Observation observation, Duration timeout) {
@@ -25,8 +30,29 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
 
     /** Whether its data may be a copy of wrong data, and the quorum can do without its vote. */
     static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
-        return observation.continuity().voteCheck().disputedIn(view).contains(learner.id())
-                && !observation.isQuorumLeaving(view);
+        Set<MemberId> disputed = observation.continuity().voteCheck().disputedIn(view);
+        return disputed.contains(learner.id())
+                && (!observation.isQuorumLeaving(view) || isAgreeingQuorumHeld(disputed, view, observation));
+    }
+
+    /**
+     * A voter at the terminate hook waits for its replacement, and removes its member before it ends. That leaves the time to rebuild the
+     * learner from the data of the majority.
+     */
+    private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
+        long held = view.voters().stream()
+                .filter(voter -> view.healthy(voter) && !disputed.contains(voter.id()))
+                .filter(voter -> observation.instanceOf(voter).stream().allMatch(Learners::staysForNow))
+                .count();
+        return held >= ClusterView.quorumOf(view.voters().size());
+    }
+
+    private static boolean staysForNow(Instance instance) {
+        return instance.expected()
+                || (instance.state() == InstanceState.RUNNING
+                        && instance.lifecycle()
+                                .filter(it -> it.waitsAt(Transition.TERMINATING))
+                                .isPresent());
     }
 
     /** The learners that have made no progress for too long. */

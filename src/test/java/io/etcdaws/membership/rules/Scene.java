@@ -288,8 +288,8 @@ public final class Scene {
         return this;
     }
 
-    public Scene disputed(String member) {
-        disputed = Set.of(Lines.memberId(member));
+    public Scene disputed(String... members) {
+        disputed = Stream.of(members).map(Lines::memberId).collect(Collectors.toSet());
         return this;
     }
 

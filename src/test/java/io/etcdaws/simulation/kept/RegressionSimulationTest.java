@@ -570,6 +570,28 @@ final class RegressionSimulationTest {
                         "STORE_CLOCK_JUMP", "a snapshot has a write from just after", "restore --at .* gives revision");
     }
 
+    @Test
+    void aCopyOfWrongValuesIsRebuiltWhileTheHookHoldsTheRightVoters() {
+        KeptSchedule.of(
+                        -3362565241343645362L,
+                        5,
+                        Version.V3_5,
+                        120_000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.WEIGHTS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(5_261, Kind.REFRESH, 4, 39)
+                .at(34_680, Kind.DIVERGE_AND_DAMAGE, 3, 20)
+                .at(51_408, Kind.LOSE_DISK, 4, 32)
+                .at(65_340, Kind.SLOW_DISK, 2, 29)
+                .at(89_485, Kind.FRAGMENT, 4, 36)
+                .assertReaches(
+                        "Terminating:Wait.*Terminating:Wait.*to have the same data as a majority",
+                        "sets the old data aside");
+    }
+
     private static long count(String pattern, List<String> lines) {
         return lines.stream().filter(Pattern.compile(pattern).asPredicate()).count();
     }

@@ -45,9 +45,16 @@ class NewVotesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"InService, WAIT_FOR_OTHERS", "Terminating:Wait, PROMOTE_LEARNER"})
-    void aDisputedLearnerWaitsUnlessTheQuorumNeedsIt(String lifecycle, Rule rule) {
-        Scene scene = scene("b voter, " + lifecycle).disputed("c");
+    @CsvSource({
+        "InService, a b c, WAIT_FOR_OTHERS",
+        "Terminating:Wait, a b c, PROMOTE_LEARNER",
+        "InService, c, WAIT_FOR_OTHERS",
+        "Terminating:Wait, c, WAIT_FOR_OTHERS",
+        "Terminating:Proceed, c, PROMOTE_LEARNER",
+        "Terminating, c, PROMOTE_LEARNER"
+    })
+    void aDisputedLearnerWaitsUnlessTheQuorumNeedsIt(String lifecycle, String disputed, Rule rule) {
+        Scene scene = scene("b voter, " + lifecycle).disputed(disputed.split(" "));
         assertEquals(
                 rule,
                 Decider.decide(scene.observation(), scene.policy()).reason().rule());
