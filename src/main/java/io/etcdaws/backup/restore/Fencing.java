@@ -83,10 +83,10 @@ final class Fencing {
                 .distinct()
                 .toList()) {
             if (data.keptExceeds(shown, tool)) {
-                cancelOrGiveUp(self.id(), restored, self);
+                cancelOrGiveUp(self.id(), restored);
             }
         }
-        awaitOthers(restored, self);
+        awaitOthers(restored);
     }
 
     private void claim(ClusterId restored, Observation seen) throws CommandFailed, IOException {
@@ -110,7 +110,7 @@ final class Fencing {
     }
 
     /** Waits until no other node can start the old cluster any more. */
-    private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
+    private void awaitOthers(ClusterId restored) throws CommandFailed, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         Supplier<Duration> sinceTag = ports.machine().stopwatch();
         String told = "";
@@ -140,16 +140,16 @@ final class Fencing {
                     if (!request.replace()) {
                         ports.aws().writeTag(start.before().orElseThrow(), seen);
                     }
-                    cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
+                    cancelOrClaimAgain(restored); // An earlier run may have lacked --replace.
                     yield told;
                 }
                 case NEWER_DATA -> {
-                    cancelOrGiveUp(new InstanceId(instances), restored, self);
+                    cancelOrGiveUp(new InstanceId(instances), restored);
                     yield told;
                 }
                 case UNTAGGED -> {
                     if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
-                        cancelOrClaimAgain(restored, self); // Another node has cancelled it.
+                        cancelOrClaimAgain(restored); // Another node has cancelled it.
                         sinceTag = ports.machine().stopwatch();
                     }
                     yield told;
@@ -172,12 +172,12 @@ final class Fencing {
         }
     }
 
-    private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
+    private void cancelOrClaimAgain(ClusterId restored) throws CommandFailed, IOException {
         if (request.replace()) {
             claim(restored, group.requireMayBegin());
             return;
         }
-        data.putBack(self.id());
+        data.putBack();
         data.cleanUp();
         throw new CommandFailed(
                 ExitCode.REFUSED,
@@ -186,16 +186,16 @@ final class Fencing {
     }
 
     /** An instance has newer data than the plan showed. Only a repeated command can have given that up. */
-    private void cancelOrGiveUp(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
+    private void cancelOrGiveUp(InstanceId newer, ClusterId restored) throws CommandFailed, IOException {
         if (Terms.unattended(request.call()).giveUpUnseenWrites()) {
             limit = Optional.empty();
             claim(restored, group.requireMayBegin());
             return;
         }
-        cancel(newer, restored, self);
+        cancel(newer, restored);
     }
 
-    private void cancel(InstanceId newer, ClusterId restored, Node self) throws CommandFailed, IOException {
+    private void cancel(InstanceId newer, ClusterId restored) throws CommandFailed, IOException {
 
         Optional<RevisionLimit> ownLimit = data.ownLimit();
         // A node that confirms at this moment writes the restore into the tag again.
@@ -214,7 +214,7 @@ final class Fencing {
             }
             ports.machine().sleep(GroupWatch.PAUSE);
         } while (sinceTag.get().compareTo(TIME_TO_SEE_TAG) < 0 && waited.get().compareTo(request.timeout()) < 0);
-        data.putBack(self.id());
+        data.putBack();
         data.cleanUp();
         throw new CommandFailed(
                 ExitCode.REFUSED,

@@ -214,17 +214,18 @@ final class RestoredData {
         }
     }
 
-    /** Puts the data back that this restore has set aside, if any. */
-    void putBack(InstanceId self) throws IOException {
+    /** Puts the data back that this restore has set aside, if any. Its note stays as it is, because the data may be a copy. */
+    void putBack() throws IOException {
         Optional<Path> kept = kept().filter(Files::exists);
         if (kept.isPresent()) {
-            etcdData.adopt(kept.get(), self);
+            etcdData.adopt(kept.get());
         }
     }
 
     void putInPlace(InstanceId self, Optional<Boot> boot) throws IOException {
         Files.writeString(workFile(BOOT), boot.map(Boot::toString).orElse(""));
-        etcdData.adopt(workFile("data").resolve("member"), self);
+        etcdData.adopt(workFile("data").resolve("member"));
+        etcdData.claim(self);
     }
 
     /** How long ago that was done, without the steps of the wall clock; empty if {@link #cleanUp} was done since. */

@@ -188,6 +188,7 @@ public final class EtcdData implements ReplaceableData {
      * Writes the note, so that copies of this data can be recognized. Does nothing if the directory is missing or not
      * writable, or if it has a note that cannot be read.
      */
+    @Override
     public void claim(InstanceId instance) {
         if (!Files.isDirectory(path)) {
             return;
@@ -291,7 +292,7 @@ public final class EtcdData implements ReplaceableData {
     }
 
     @Override
-    public void adopt(Path prepared, InstanceId instance) throws IOException {
+    public void adopt(Path prepared) throws IOException {
         if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(member + " exists; an etcd has started meanwhile");
         }
@@ -301,7 +302,6 @@ public final class EtcdData implements ReplaceableData {
             LogFiles.copy(member.resolve(WAL), log);
             LogFiles.delete(member.resolve(WAL));
         }
-        claim(instance);
     }
 
     private boolean hasSeparateLog() {

@@ -26,5 +26,8 @@ public interface ReplaceableData {
     Path setAside(Instant now) throws IOException;
 
     /** Puts a member's directory in place that was made elsewhere on the same disk, such as a restored one. */
-    void adopt(Path prepared, InstanceId instance) throws IOException;
+    void adopt(Path prepared) throws IOException;
+
+    /** Notes beside the data that it belongs to this instance. */
+    void claim(InstanceId instance);
 }

@@ -7,7 +7,6 @@ import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.RevisionLimit;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.io.IOException;
@@ -51,14 +50,16 @@ class ReleasedRestoreTest {
     }
 
     @Test
-    void putsBackTheDataThatWasSetAside(@TempDir Path directory) throws IOException {
+    void putsBackTheDataThatWasSetAsideAndLeavesItsNote(@TempDir Path directory) throws IOException {
         Path notes = Files.createDirectory(directory.resolve("restoring"));
         Files.copy(STORED.resolve("going-back/restoring/kept"), notes.resolve("kept"));
         Files.createDirectories(directory.resolve("member.old-20261231T101243Z/snap"));
+        Path origin = Files.writeString(directory.resolve("etcd-aws-instance"), "i-00000002\n");
 
-        in(directory).putBack(new InstanceId("i-00000001"));
+        in(directory).putBack();
 
         assertTrue(Files.exists(directory.resolve("member/snap")));
+        assertEquals("i-00000002\n", Files.readString(origin));
     }
 
     private static RestoredData in(Path directory) {

@@ -592,6 +592,25 @@ final class RegressionSimulationTest {
                         "sets the old data aside");
     }
 
+    @Test
+    void aCopyIsStillRefusedAfterACancelledRestoreHasPutItBack() {
+        KeptSchedule.of(
+                        -7420685453287608358L,
+                        3,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.DRAINING,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(18_932, Kind.COPY_DISK, 1, 40)
+                .at(32_378, Kind.HANG_MAJORITY, 1, 40)
+                .assertReaches(
+                        "is kept in",
+                        "this restore was cancelled",
+                        "the program ends: the data on this node was copied");
+    }
+
     private static long count(String pattern, List<String> lines) {
         return lines.stream().filter(Pattern.compile(pattern).asPredicate()).count();
     }

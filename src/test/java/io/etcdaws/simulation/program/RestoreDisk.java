@@ -102,18 +102,20 @@ final class RestoreDisk implements ReplaceableData {
     }
 
     @Override
-    public void adopt(Path prepared, InstanceId instance) throws IOException {
+    public void adopt(Path prepared) throws IOException {
         step.run();
         if (machine.data != null) {
             throw new IOException("an etcd has started meanwhile");
         }
         int last = machine.setAside.size() - 1;
-        DataDisk data =
-                prepared.equals(old(last)) ? machine.setAside.remove(last) : restored(new MemberFiles(prepared));
-        data.writtenOn = instance;
-        machine.data = data;
+        machine.data = prepared.equals(old(last)) ? machine.setAside.remove(last) : restored(new MemberFiles(prepared));
         ScratchDirectory.deleteTree(prepared);
         touch(prepared.resolveSibling(""));
+    }
+
+    @Override
+    public void claim(InstanceId instance) {
+        Objects.requireNonNull(machine.data).writtenOn = instance;
     }
 
     /** The data of a new cluster of one, which has served before. */
