@@ -100,6 +100,23 @@ final class RecoverySimulationTest {
                 .assertReaches(ONE_MEMBER, "LOSE_ALL", "the automatic recovery waits, because the best data");
     }
 
+    @Test
+    void aVoterThatHangsJustAfterTheOtherHasLeftIsNotReplaced() {
+        KeptSchedule.of(
+                        6955514065657389600L,
+                        2,
+                        Version.V3_5_OLD,
+                        208_368,
+                        Option.HOOKS,
+                        Option.ADDRESSES_REUSED,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RECOVERY)
+                .at(97_713, Kind.SCALE_TO_ONE, 1, 29)
+                .at(108_368, Kind.FREEZE_ETCD, 2, 100)
+                .assertReaches(ONE_MEMBER, "the automatic recovery waits, because etcd on this node", "converged");
+    }
+
     private static KeptSchedule group(int nodes) {
         return KeptSchedule.of(1, nodes, Version.V3_5, 110_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS);
     }

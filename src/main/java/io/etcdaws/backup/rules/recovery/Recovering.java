@@ -185,7 +185,7 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
             return byHand(
                     "it finds no recent sign of life of the cluster, so its members and its last write are not known");
         }
-        return ofQuorum(lost.get()).or(() -> ofLastRecovery(lost.get()));
+        return ofQuorum(lost.get()).or(() -> ofOwnMember(lost.get())).or(() -> ofLastRecovery(lost.get()));
     }
 
     private Optional<Problem> ofLastRecovery(ClusterId lost) {
@@ -202,6 +202,15 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
                 .filter(members -> !ended.endQuorumOf(members))
                 .findFirst()
                 .map(members -> Problem.of("the cluster may get its quorum back: " + terminatedIn(members)));
+    }
+
+    /** The terminated voters may have left after the last sign. Only the list of a member that is left shows that. */
+    private Optional<Problem> ofOwnMember(ClusterId lost) {
+        boolean hidesList = seen.dataDirectory().cluster().equals(Optional.of(lost))
+                && seen.ownEtcd().reportedMembers().isEmpty();
+        return hidesList && restoringOn().isEmpty()
+                ? byHand("etcd on this node does not say who its members are, and may have a quorum when it is back")
+                : Optional.empty();
     }
 
     /** The cluster of an unfinished restore has no sign of life, unless it has served. */

@@ -149,6 +149,16 @@ class RecoveringTest {
         assertWaits("may get its quorum back");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitsIfItsOwnMemberHangsOrIsStoppedBecauseItMayBeTheOnlyVoter(boolean hangs) {
+        survives(1, 100);
+        terminate(8, 2, 3);
+        nodes.put(1, hangs ? HANGS : NO_ETCD);
+
+        assertWaits("etcd on this node does not say who its members are");
+    }
+
     @Test
     void aMemberWithoutAKnownInstanceIsNeverLost() {
         members = List.of(Samples.member(2, "etcd-b", "http://etcd-b.example:2380"));
