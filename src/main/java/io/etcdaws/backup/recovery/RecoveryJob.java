@@ -55,11 +55,13 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     private final BackupParts parts;
     private final Supplier<RestoreAccess> restores;
     private final Interventions audit;
+    private final Runnable roundWanted;
 
-    public RecoveryJob(BackupParts parts, Supplier<RestoreAccess> restores, Interventions audit) {
+    public RecoveryJob(BackupParts parts, Supplier<RestoreAccess> restores, Interventions audit, Runnable roundWanted) {
         this.parts = parts;
         this.restores = restores;
         this.audit = audit;
+        this.roundWanted = roundWanted;
     }
 
     @Override
@@ -198,6 +200,8 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
             }
             throw e;
         }
+        // The recording begins only when a round has seen the new cluster.
+        roundWanted.run();
         return new State(Terminations.NONE, Optional.empty(), Optional.empty(), after(BETWEEN_LOOKS), Optional.empty());
     }
 

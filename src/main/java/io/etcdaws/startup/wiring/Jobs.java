@@ -97,7 +97,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
             new Entry<>("restorable", RestorableJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
-            new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports())),
+            new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
             new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
             new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),

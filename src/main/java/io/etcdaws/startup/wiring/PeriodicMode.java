@@ -46,7 +46,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Stop as soon as no change is under way. */
     public record Stop() implements Command {}
 
-    record RoundWanted() implements Command {}
+    public record RoundWanted() implements Command {}
 
     private record Poll(Path file) implements Command {}
 

@@ -117,6 +117,24 @@ final class RecoverySimulationTest {
                 .assertReaches(ONE_MEMBER, "the automatic recovery waits, because etcd on this node", "converged");
     }
 
+    @Test
+    void theFirstWritesAfterARecoveryAreRecorded() {
+        KeptSchedule.of(
+                        5585375535260638602L,
+                        2,
+                        Version.V3_5_OLD,
+                        191_497,
+                        Option.JOIN_AS_VOTER,
+                        Option.ADDRESSES_REUSED,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RECOVERY)
+                .at(47_674, Kind.SCALE_TO_ONE, 1, 31)
+                .at(130_730, Kind.RETIRE, 0, 33)
+                .assertReaches(
+                        BEGINS, "serves the restored data", "has @changes", "RETIRE", "the restore on .* is done");
+    }
+
     private static KeptSchedule group(int nodes) {
         return KeptSchedule.of(1, nodes, Version.V3_5, 110_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS);
     }

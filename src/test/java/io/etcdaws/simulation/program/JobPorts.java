@@ -71,6 +71,11 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         conditions.listen((begun, ended) -> conditionsChanged(begun));
     }
 
+    @Override
+    public void roundWanted() {
+        program.wantRound();
+    }
+
     Behavior<PeriodicMode.Command> periodicMode(
             BiFunction<Optional<ClusterId>, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler,
             CompletableFuture<RunResult> result) {

@@ -200,6 +200,10 @@ public final class Program {
         });
     }
 
+    void wantRound() {
+        deliver(() -> actor.<PeriodicMode.Command>unsafeUpcast().tell(new PeriodicMode.RoundWanted()));
+    }
+
     private Environment environment(DiskPort disk) {
         return new Environment(policy(), settings(mode), clock, disk, Runnable::run, jobPorts.jobs::agreement);
     }
