@@ -92,6 +92,7 @@ public enum Guard {
     DIFFERING_DATA_IS_NOT_RECOVERED("backup.rules.recovery.Recovering", "ofSource", Permits.EMPTY),
     RECOVERY_NEEDS_RECENT_DATA("backup.rules.recovery.Recovering", "ofAge", Permits.EMPTY),
     RECOVERY_NEEDS_LOST_QUORUM("backup.rules.recovery.Terminations", "endQuorumOf", Permits.TRUE),
+    RECOVERY_NEEDS_OWN_LIST("backup.rules.recovery.Recovering", "ofOwnMember", Permits.EMPTY),
     SHUTTING_DOWN_IS_NOT_LOST("backup.rules.recovery.Terminations", "isTerminated", Permits.TRUE),
     A_SIGN_NEEDS_ITS_REVISION("backup.rules.recovery.LastSigns", "hasWritesBefore", Permits.TRUE),
     LOST_CLUSTER_IS_RECOVERED("backup.rules.recovery.Recovering", "isDown", Permits.FALSE),

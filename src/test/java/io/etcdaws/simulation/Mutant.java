@@ -296,7 +296,15 @@ public final class Mutant {
                 then(Kind.BREAK_SETUP, 0, 20_000, 21_000, 40)
                         .nodes(1)
                         .with(Option.RECOVERY, Option.SNAPSHOTS)
+                        .alsoWithout(Guard.RECOVERY_NEEDS_OWN_LIST)
                         .caughtBy("NoJobBreaks");
+            case RECOVERY_NEEDS_OWN_LIST ->
+                then(Kind.SCALE_TO_ONE, 1, 40_000, 45_000)
+                        .then(Kind.FREEZE_ETCD, 0, 50_000, 55_000, 100)
+                        .nodes(2)
+                        .lastingLong()
+                        .with(Option.RECOVERY, Option.SNAPSHOTS, Option.HOOKS)
+                        .caughtBy("OnlyATerminatedClusterIsRecovered");
             case SHUTTING_DOWN_IS_NOT_LOST ->
                 then(Kind.LOSE_MAJORITY_SLOWLY, 0, 20_000, 21_000, 90)
                         .lastingLong()
