@@ -92,7 +92,7 @@ public final class DoctorCommand implements Query {
                     List.of(failed(
                             CheckName.CERTIFICATES,
                             e,
-                            Fix.of("correct etcd.tls or etcd.password-file, and run this as root"))));
+                            Fix.of("correct etcd.tls, etcd.peer-tls or etcd.password-file, and run this as root"))));
         }
     }
 

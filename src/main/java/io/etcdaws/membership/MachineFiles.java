@@ -76,7 +76,8 @@ final class MachineFiles implements LocalFiles {
                     ? files
                     : files.with(configFile.find(files.dataDirectory(), files.peersFile()));
         } catch (CredentialsException e) {
-            throw new Unusable(e.getMessage() + ". Check etcd.tls, etcd.password-file and etcd.token-file", e);
+            throw new Unusable(
+                    e.getMessage() + ". Check etcd.tls, etcd.peer-tls, etcd.password-file and etcd.token-file", e);
         }
     }
 

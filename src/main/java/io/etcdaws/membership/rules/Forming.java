@@ -281,7 +281,7 @@ public record Forming(Observation observation, Policy policy) {
                     reason));
         }
         String fix =
-                "correct etcd.tls.*, etcd.client-scheme, etcd.client-http-port, etcd.username or etcd.api here, or etcd there";
+                "correct etcd.tls.*, etcd.peer-tls.*, etcd.client-scheme, etcd.client-http-port, etcd.username or etcd.api here, or etcd there";
         return Optional.of(Wait.untilSafe("a readable answer: " + String.join("; ", evidence), fix, reason));
     }
 

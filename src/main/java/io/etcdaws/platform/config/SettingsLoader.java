@@ -162,6 +162,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
 
     private EtcdSettings etcd() {
         requireBoth("etcd.tls.cert-file", "etcd.tls.key-file");
+        requireBoth("etcd.peer-tls.cert-file", "etcd.peer-tls.key-file");
         requireBoth("etcd.username", "etcd.password-file");
         EtcdSettings etcd = new EtcdSettings(
                 scheme("etcd.client-scheme"),
@@ -173,6 +174,10 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.readableFile("etcd.tls.ca-file"),
                 reader.readableFile("etcd.tls.cert-file"),
                 reader.readableFile("etcd.tls.key-file"),
+                new EtcdSettings.TlsFiles(
+                        reader.readableFile("etcd.peer-tls.ca-file"),
+                        reader.readableFile("etcd.peer-tls.cert-file"),
+                        reader.readableFile("etcd.peer-tls.key-file")),
                 reader.flag("etcd.tls.insecure-skip-verify"),
                 reader.optionalText("etcd.username"),
                 reader.readableFile("etcd.password-file"),
@@ -210,6 +215,12 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 throw new ConfigurationException(reader.describeKey(key) + ", but TLS is off. Set"
                         + " etcd-aws.etcd.client-scheme or etcd-aws.etcd.peer-scheme to https (ETCD_CLIENT_SCHEME,"
                         + " ETCD_PEER_SCHEME), or remove it");
+            }
+        }
+        for (String key : List.of("etcd.peer-tls.ca-file", "etcd.peer-tls.cert-file")) {
+            if (etcd.peerScheme().equals("http") && reader.isSet(key)) {
+                throw new ConfigurationException(reader.describeKey(key) + ", but the peer port uses no TLS. Set"
+                        + " etcd-aws.etcd.peer-scheme to https (ETCD_PEER_SCHEME), or remove it");
             }
         }
     }

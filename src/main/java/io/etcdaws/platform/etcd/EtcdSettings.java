@@ -4,7 +4,9 @@ import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The settings for connections to etcd. {@code application.conf} explains them, and {@code config} has checked them. */
 public record EtcdSettings(
@@ -17,6 +19,7 @@ public record EtcdSettings(
         Optional<Path> caFile,
         Optional<Path> certFile,
         Optional<Path> keyFile,
+        TlsFiles peerTls,
         boolean insecureSkipVerify,
         Optional<String> username,
         Optional<Path> passwordFile,
@@ -28,6 +31,27 @@ public record EtcdSettings(
         AUTO,
         V3,
         V2
+    }
+
+    /** The trusted certificates, and the certificate of etcd-aws with its key. */
+    public record TlsFiles(Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile) {
+        public List<Path> all() {
+            return Stream.of(caFile, certFile, keyFile)
+                    .flatMap(Optional::stream)
+                    .toList();
+        }
+    }
+
+    public TlsFiles filesForClientPort() {
+        return new TlsFiles(caFile, certFile, keyFile);
+    }
+
+    /** The files of the client port take the place of those that {@code etcd.peer-tls} does not name. */
+    public TlsFiles filesForPeerPort() {
+        return new TlsFiles(
+                peerTls.caFile().or(() -> caFile),
+                peerTls.certFile().or(() -> certFile),
+                peerTls.keyFile().or(() -> keyFile));
     }
 
     public Endpoint endpoint(Address address) {

@@ -37,6 +37,7 @@ public final class PresentConfiguration {
     private static final String COMPANIONS = """
             etcd-aws.etcd { client-scheme = https, peer-scheme = https, username = root, password-file = "A-FILE" }
             etcd-aws.etcd.tls { cert-file = "A-FILE", key-file = "A-FILE" }
+            etcd-aws.etcd.peer-tls { cert-file = "A-FILE", key-file = "A-FILE" }
             """;
 
     private static final Pattern CHOICES = Pattern.compile("one of ([a-z0-9, -]+)");

@@ -66,6 +66,9 @@ final class SettingsTest {
             etcd.tls.cert-file            | PEM                   | etcd.certFile                  | none -> PEM
             etcd.tls.key-file             | PEM                   | etcd.keyFile                   | none -> PEM
             etcd.tls.insecure-skip-verify | true                  | etcd.insecureSkipVerify        | false -> true
+            etcd.peer-tls.ca-file         | PEM                   | etcd.peerTls.caFile            | none -> PEM
+            etcd.peer-tls.cert-file       | PEM                   | etcd.peerTls.certFile          | none -> PEM
+            etcd.peer-tls.key-file        | PEM                   | etcd.peerTls.keyFile           | none -> PEM
             etcd.username                 | root                  | etcd.username                  | none -> root
             etcd.password-file            | PEM                   | etcd.passwordFile              | none -> PEM
             etcd.token-file               | PEM                   | etcd.tokenFile                 | none -> PEM
@@ -377,10 +380,12 @@ final class SettingsTest {
             ETCD_AWS_GROUPNAME=x | ^unknown environment variable ETCD_AWS_GROUPNAME; did you mean ETCD_AWS_GROUP_NAME[?]$
             ETCD_AWS_FAVOURITE_COLOUR=blue | ^unknown environment variable ETCD_AWS_FAVOURITE_COLOUR$
             # Half of a pair.
+            ETCD_AWS_ETCD_PEER_TLS_KEY_FILE=PEM ETCD_PEER_SCHEME=https | etcd-aws.etcd.peer-tls.cert-file is not set
             ETCD_AWS_ETCD_TLS_CERT_FILE=PEM ETCD_CLIENT_SCHEME=https | etcd-aws.etcd.tls.key-file is not set
             ETCD_AWS_ETCD_USERNAME=root | etcd-aws.etcd.password-file is not set
             ETCD_AWS_ETCD_PASSWORD_FILE=PEM | etcd-aws.etcd.username is not set
             # Certificates, although nothing is encrypted.
+            ETCD_AWS_ETCD_PEER_TLS_CA_FILE=PEM ETCD_CLIENT_SCHEME=https | the peer port uses no TLS
             ETCD_CURLOPTS="--cacert PEM" | environment variable ETCD_CURLOPTS, --cacert.*https
             # Member and proxy at once.
             PROXY_ASG=a ETCD_AWS_GROUP_NAME=a | environment variable ETCD_AWS_GROUP_NAME.*environment variable PROXY_ASG

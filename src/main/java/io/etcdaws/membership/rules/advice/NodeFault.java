@@ -94,7 +94,7 @@ public enum NodeFault {
                 Fix.of("open ports 2379 and 2380 between the nodes. If they are open, reboot the instance");
             case REJECTS ->
                 Fix.of(
-                        "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme and etcd.tls.*");
+                        "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme, etcd.tls.* and etcd.peer-tls.*");
             case CLIENT_PORT_UNREADABLE -> Fix.of(UnreadableMembers.FIX);
             case CUT_OFF ->
                 Fix.of(

@@ -2,6 +2,7 @@ package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
@@ -65,11 +66,11 @@ final class Connection {
     private volatile boolean connected;
     private volatile boolean ended;
 
-    Connection(Connections pool, String baseUrl) {
+    Connection(Connections pool, Port port, String baseUrl) {
         this.system = pool.system();
         this.baseUrl = baseUrl;
         this.killSwitch = KillSwitches.shared(baseUrl);
-        OutgoingConnectionBuilder builder = pool.builderFor(baseUrl, new AbortableTransport());
+        OutgoingConnectionBuilder builder = pool.builderFor(port, baseUrl, new AbortableTransport());
         var running = Source.<HttpRequest>queue(1)
                 .viaMat(baseUrl.startsWith("https:") ? builder.https() : builder.http(), Keep.both())
                 .mapAsync(1, this::readBody)

@@ -1,6 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -49,11 +50,12 @@ final class Connections {
         return credentials;
     }
 
-    OutgoingConnectionBuilder builderFor(String baseUrl, ClientTransport transport) {
+    OutgoingConnectionBuilder builderFor(Port kind, String baseUrl, ClientTransport transport) {
         URI url = URI.create(baseUrl);
         return builder.toHost(url.getHost().replaceAll("[\\[\\]]", ""))
                 .toPort(url.getPort())
-                .withCustomHttpsConnectionContext(ConnectionContext.httpsClient(credentials::engineFor))
+                .withCustomHttpsConnectionContext(
+                        ConnectionContext.httpsClient((host, port) -> credentials.engineFor(kind, host, port)))
                 .withClientConnectionSettings(settings.withTransport(transport));
     }
 

@@ -6,6 +6,7 @@ import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.credentials.Credentials.Login;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -48,8 +49,13 @@ final class Conversation {
         return send(baseUrl, HttpRequest.GET(path)).thenApply(reply -> reply.read(reader));
     }
 
-    /** Any HTTP status counts as an answer. Fails with an {@link EtcdException}. */
+    /** Sends to a client port. */
     CompletionStage<HttpReply> send(String baseUrl, HttpRequest request) {
+        return send(Port.CLIENT, baseUrl, request);
+    }
+
+    /** Any HTTP status counts as an answer. Fails with an {@link EtcdException}. */
+    CompletionStage<HttpReply> send(Port port, String baseUrl, HttpRequest request) {
         String label =
                 request.method().name() + " " + baseUrl + request.getUri().path();
         // Members may advertise invalid URLs.
@@ -65,7 +71,7 @@ final class Conversation {
             }
             try {
                 PeerUrl.parse(baseUrl);
-                exchange = new Exchange(baseUrl, request, label);
+                exchange = new Exchange(port, baseUrl, request, label);
             } catch (RuntimeException e) {
                 return failedFuture(new EtcdException(
                         Kind.INVALID, "'" + baseUrl + "' is not a valid URL (" + e.getMessage() + ")"));
@@ -115,6 +121,7 @@ final class Conversation {
     }
 
     private final class Exchange {
+        private final Port port;
         private final String baseUrl;
         private final HttpRequest request;
         private final String label;
@@ -123,7 +130,8 @@ final class Conversation {
         /** Null once the reply has arrived, because others may then use the connection. */
         private final AtomicReference<@Nullable Connection> connection = new AtomicReference<>();
 
-        Exchange(String baseUrl, HttpRequest request, String label) {
+        Exchange(Port port, String baseUrl, HttpRequest request, String label) {
+            this.port = port;
             this.baseUrl = baseUrl;
             this.request = request;
             this.label = label;
@@ -131,7 +139,7 @@ final class Conversation {
         }
 
         private void send(Optional<Connection> kept) {
-            Connection through = kept.orElseGet(() -> new Connection(connections, baseUrl));
+            Connection through = kept.orElseGet(() -> new Connection(connections, port, baseUrl));
             connection.set(through);
             if (reply.isDone()) {
                 through.abort(new EtcdException(Kind.TIMED_OUT, label + ": timed out"));

@@ -2,6 +2,7 @@ package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
@@ -59,7 +60,7 @@ record GrpcCall(
         HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
                 .orElse(request);
         CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, transport);
+        OutgoingConnectionBuilder builder = connections.builderFor(Port.CLIENT, baseUrl, transport);
         // The connection lasts until its requests have ended, so one that never comes keeps it open.
         var connection = Source.single(authorized)
                 .concatMat(Source.<HttpRequest>maybe(), Keep.right())

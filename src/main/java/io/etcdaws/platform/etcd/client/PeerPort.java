@@ -7,6 +7,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.KeysHash;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -89,21 +90,25 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
                 .addHeader(RawHeader.create("X-Etcd-Cluster-ID", cluster.toString()))
                 .addHeader(RawHeader.create("X-Server-Version", "3.4.0"))
                 .withEntity(ContentTypes.APPLICATION_OCTET_STREAM, message);
-        return conversation.send(baseUrl, request).thenAccept(HttpReply::orRefusal);
+        return send(request).thenAccept(HttpReply::orRefusal);
     }
 
     private CompletionStage<HttpReply> askForHash(long revision) {
         EtcdJson question = EtcdJson.parse("{\"revision\":" + revision + "}");
-        return conversation.send(baseUrl, question.asBodyOf(HttpRequest.GET("/members/hashkv")));
+        return send(question.asBodyOf(HttpRequest.GET("/members/hashkv")));
     }
 
     private CompletionStage<HttpReply> get(String path) {
-        return conversation.get(baseUrl, path, reply -> {
+        return send(HttpRequest.GET(path)).thenApply(reply -> {
             if (!reply.ok()) {
                 throw reply.garbled("('" + reply.excerpt() + "'). Is this the peer port of etcd?");
             }
             return reply;
         });
+    }
+
+    private CompletionStage<HttpReply> send(HttpRequest request) {
+        return conversation.send(Port.PEER, baseUrl, request);
     }
 
     private static long revisionIn(EtcdJson answer) {

@@ -10,11 +10,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,11 +47,10 @@ public final class CredentialFiles {
     }
 
     private Map<Path, String> readAll() throws CredentialsException {
-        List<Path> files = new ArrayList<>();
+        Set<Path> files = new LinkedHashSet<>();
         if (settings.usesTls()) {
-            settings.caFile().ifPresent(files::add);
-            settings.certFile().ifPresent(files::add);
-            settings.keyFile().ifPresent(files::add);
+            files.addAll(settings.filesForClientPort().all());
+            files.addAll(settings.filesForPeerPort().all());
         }
         settings.passwordFile().ifPresent(files::add);
         settings.tokenFile().ifPresent(files::add);

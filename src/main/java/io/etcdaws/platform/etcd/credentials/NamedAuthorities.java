@@ -57,9 +57,11 @@ final class NamedAuthorities extends X509ExtendedTrustManager {
         var issuer = chain[chain.length - 1].getIssuerX500Principal();
         boolean sameName =
                 Stream.of(trusted).anyMatch(it -> it.getSubjectX500Principal().equals(issuer));
-        return new CertificateException("its certificate is from the authority '" + issuer.getName()
-                + "', which is not in " + source + (sameName ? " (that has another authority of the same name)" : "")
-                + ". Give all nodes certificates of one authority");
+        return new CertificateException(
+                "its certificate is from the authority '" + issuer.getName()
+                        + "', which is not in " + source
+                        + (sameName ? " (that has another authority of the same name)" : "")
+                        + ". Give all nodes certificates of one authority. If the peer port has its own authority, set etcd.peer-tls.*");
     }
 
     private static boolean vouches(X509Certificate authority, X509Certificate certificate) {

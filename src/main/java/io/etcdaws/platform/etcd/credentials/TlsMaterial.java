@@ -1,7 +1,9 @@
 package io.etcdaws.platform.etcd.credentials;
 
 import io.etcdaws.platform.etcd.EtcdSettings;
+import io.etcdaws.platform.etcd.EtcdSettings.TlsFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -10,8 +12,8 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +26,14 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a TLS context from PEM files. */
+/** Creates the TLS contexts from PEM files. */
 final class TlsMaterial {
     /** The extended key usages clientAuth and anyExtendedKeyUsage. */
     private static final Set<String> FOR_CLIENTS = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
 
     private final Map<Path, String> content;
-    private final List<String> warnings = new ArrayList<>();
-    private final List<Expiry> expiries = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<Expiry> expiries = new LinkedHashSet<>();
 
     TlsMaterial(Map<Path, String> content) {
         this.content = content;
@@ -39,18 +41,31 @@ final class TlsMaterial {
 
     Credentials credentials(EtcdSettings settings, Optional<Credentials.Login> login, List<String> tokens)
             throws CredentialsException {
-        Optional<Path> certFile = settings.certFile();
-        Optional<Path> keyFile = settings.keyFile();
+        boolean verifies = !settings.insecureSkipVerify();
+        SSLContext client = context(settings.filesForClientPort(), verifies);
+        SSLContext peer = settings.filesForPeerPort().equals(settings.filesForClientPort())
+                ? client
+                : context(settings.filesForPeerPort(), verifies);
+        return new Credentials(
+                Map.of(Port.CLIENT, client, Port.PEER, peer),
+                verifies,
+                login,
+                tokens,
+                List.copyOf(warnings),
+                List.copyOf(expiries));
+    }
+
+    private SSLContext context(TlsFiles files, boolean verifies) throws CredentialsException {
+        Optional<Path> certFile = files.certFile();
+        Optional<Path> keyFile = files.keyFile();
         KeyManager[] keyManagers = certFile.isPresent() && keyFile.isPresent()
                 ? new KeyManager[] {identity(certFile.get(), keyFile.get())}
                 : new KeyManager[0];
-        TrustManager[] trustManagers = {settings.insecureSkipVerify() ? new TrustEverything() : trust(settings.caFile())
-        };
+        TrustManager[] trustManagers = {verifies ? trust(files.caFile()) : new TrustEverything()};
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keyManagers, trustManagers, null);
-            return new Credentials(
-                    Optional.of(context), !settings.insecureSkipVerify(), login, tokens, warnings, expiries);
+            return context;
         } catch (GeneralSecurityException e) {
             throw new CredentialsException("TLS cannot be set up: " + e.getMessage(), e);
         }

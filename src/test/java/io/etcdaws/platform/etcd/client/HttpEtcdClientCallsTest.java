@@ -190,7 +190,8 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
     @Test
     void closesAConnectionThatHasEndedAlready() {
         clientPort.otherwise(RESET);
-        Connection ended = new Connection(new Connections(KIT.system(), Credentials.none()), endpoint.clientUrl());
+        Connections pool = new Connections(KIT.system(), Credentials.none());
+        Connection ended = new Connection(pool, Credentials.Port.CLIENT, endpoint.clientUrl());
         assertFails(Kind.BROKEN, ended.ask(HttpRequest.GET("/version"), "etcd"));
         ended.close();
     }

@@ -5,16 +5,19 @@ import static io.etcdaws.platform.etcd.credentials.PemFixtures.CA;
 import static io.etcdaws.platform.etcd.credentials.PemFixtures.OTHER_CA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.etcd.EtcdSettings.TlsFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -77,6 +80,17 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
         assertRejected(probe("http://127.0.0.1:" + server.port()));
         Transcripts.serving(clientPort, "3.5.16");
         assertRejected(probe("https://127.0.0.1:" + clientPort.port()));
+    }
+
+    @Test
+    void theAuthorityOfThePeerPortIsNotTrustedOnTheClientPort() throws Exception {
+        trust(OTHER_CA);
+        Path ofPeers = Files.writeString(folder.resolve("peer-ca.pem"), CA);
+        settings.set("peerTls", new TlsFiles(Optional.of(ofPeers), Optional.empty(), Optional.empty()));
+
+        assertRejected(probe(url), "which is not in " + folder.resolve("ca.pem"));
+        assertTrue(credentials.expiryAt("127.0.0.1").isPresent(), "the handshake with the peer port has succeeded");
+        assertTrue(credentials.expiries().stream().anyMatch(it -> it.file().equals(ofPeers.toString())));
     }
 
     private void trust(String ca) throws IOException {

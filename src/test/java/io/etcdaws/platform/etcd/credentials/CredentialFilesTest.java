@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.etcd.client.SettingsBuilder;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
+import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,7 +95,7 @@ class CredentialFilesTest {
 
     @Test
     void offersNothingButHttp11AndChecksNames() throws Exception {
-        SSLEngine engine = files().load().engineFor("127.0.0.1", 2379);
+        SSLEngine engine = files().load().engineFor(Port.CLIENT, "127.0.0.1", 2379);
         assertEquals(List.of("http/1.1"), List.of(engine.getSSLParameters().getApplicationProtocols()));
         assertEquals("HTTPS", engine.getSSLParameters().getEndpointIdentificationAlgorithm());
     }
@@ -165,7 +166,7 @@ class CredentialFilesTest {
         Optional<Path> missing = Optional.of(folder.resolve("missing"));
         settings.set("caFile", missing).set("certFile", missing).set("keyFile", missing);
         Credentials credentials = files().load();
-        assertThrows(IllegalStateException.class, () -> credentials.engineFor("127.0.0.1", 2379));
+        assertThrows(IllegalStateException.class, () -> credentials.engineFor(Port.CLIENT, "127.0.0.1", 2379));
     }
 
     @Test
