@@ -1,6 +1,6 @@
 """Fails if something that a release offers is removed, renamed or changed. Additions pass.
 
-It covers the templates, the Terraform module, the alerts, and deploy and destroy; test_policies.py covers iam-policy. The released files are in
+It covers the templates, the Terraform modules, the alerts, and deploy and destroy; test_policies.py covers iam-policy. The released files are in
 src/test/resources/released; deployment.md there says how they were copied.
 """
 
@@ -45,6 +45,8 @@ VARIANTS = [
     {"TlsAuthoritySource": "ssm", "TlsAuthority": "etcd/ca", "TlsKmsKeyArn": KEY},
     {"ClusterToken": "token"},
     {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic"},
+    {"AlarmEmail": "a@example.com"},
+    {"Settings": "ETCD_LOG_LEVEL=warn", "AutomaticRecovery": "yes"},
     {"CopyBucket": "copy"},
     {"RestoreFrom": "s3://old/etcd"},
 ]
@@ -145,14 +147,17 @@ def nested_stack(root: Path, resource: dict[str, Any]) -> Rendering:
     return Rendering(template_in(root, Path(resource["Properties"]["TemplateURL"]).stem), resource["Properties"]["Parameters"])
 
 
-def terraform_interface(root: Path) -> tuple[set[str], set[str]]:
+def terraform_interface(module: Path) -> tuple[set[str], set[str]]:
     """What users of the module rely on, and the variables that they must set."""
-    text = "".join(path.read_text() for path in root.glob("terraform/*.tf"))
+    text = "".join(path.read_text() for path in module.glob("*.tf"))
     offered, required = set(), set()
-    for header, body in re.findall(r"(?ms)^((?:variable|output|resource) .*?) \{$(.*?)^\}$", text):
-        offered |= {header, *(f"{header}: {key} = {value}" for key, value in re.findall(r"(?m)^  (type|default|value|name) *= (.*)$", body))}
+    for header, body in re.findall(r"(?ms)^((?:variable|output|resource|module) [^\n]*) \{$(.*?)^\}$", text):
+        offered |= {header, *(f"{header}: {key} = {value}" for key, value in re.findall(r"(?m)^  (type|default|value|name|name_prefix|bucket_prefix) *= (.*)$", body))}
         if header.startswith("variable") and not re.search(r"(?m)^  default ", body):
             required.add(header)
+        # The module itself sets the variables of a nested one. Only its resources are in the user's state.
+        for source in re.findall(r'(?m)^  source *= "(\./.*)"$', body):
+            offered |= {f"{header}: {each}" for each in terraform_interface(module / source)[0] if each.startswith("resource")}
     return offered, required
 
 
@@ -193,7 +198,7 @@ class ReleasedStacksTest(unittest.TestCase):
         return ((release, path.stem) for release, root in RELEASES.items() for path in sorted(root.glob("cloudformation/*.yaml")))
 
     def test_allReleasesAreCompared(self) -> None:
-        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c"}, {release for release, _ in self.released_templates()})
+        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4"}, {release for release, _ in self.released_templates()})
 
     def test_theSchemasNameThePropertiesThatReplaceAResource(self) -> None:
         self.assertIn("GroupDescription", replacing_properties("AWS::EC2::SecurityGroup"))
@@ -214,14 +219,16 @@ class ReleasedStacksTest(unittest.TestCase):
                 updates = [(stack, Rendering(template_in(ROOT, name), parameters_of_update(release, stack))) for stack in stacks]
                 self.assertEqual([], sorted({change for update in updates for change in update_changes(release, *update)}))
 
-    def test_theTerraformModuleKeepsItsVariablesResourcesAndOutputs(self) -> None:
-        offered, required = terraform_interface(ROOT)
-        self.assertIn('output "outputs"', terraform_interface(RELEASES["fb450a68"])[0])
-        for release, root in RELEASES.items():
-            offered_before, required_before = terraform_interface(root)
+    def test_theTerraformModulesKeepTheirVariablesResourcesAndOutputs(self) -> None:
+        of_stack, of_resources = "terraform", "terraform/modules/members"
+        self.assertIn('output "outputs"', terraform_interface(RELEASES["fb450a68"] / of_stack)[0])
+        self.assertIn('module "backup": resource "aws_s3_bucket" "backup"', terraform_interface(RELEASES["590dd1c4"] / of_resources)[0])
+        for release, module in itertools.product(RELEASES, (of_stack, of_resources)):
+            offered, required = terraform_interface(ROOT / module)
+            offered_before, required_before = terraform_interface(RELEASES[release] / module)
             if offered_before:
-                self.assertEqual(set(), offered_before - offered, release)
-                self.assertEqual(set(), required - required_before, f"{release} does not require these")
+                self.assertEqual(set(), offered_before - offered, f"{module} of {release}")
+                self.assertEqual(set(), required - required_before, f"{module} of {release} does not require these")
 
     def test_everyAlertKeepsItsName(self) -> None:
         released = set().union(*(alerts(root) for root in RELEASES.values()))

@@ -1,0 +1,78 @@
+# The members of an etcd cluster. docs/terraform.md explains how to use this module.
+
+terraform {
+  required_version = ">= 1.9"
+  required_providers {
+    aws = {
+      source  = "hashicorp/aws"
+      version = ">= 6.46"
+    }
+  }
+}
+
+data "aws_caller_identity" "current" {}
+data "aws_partition" "current" {}
+data "aws_region" "current" {}
+
+locals {
+  account   = data.aws_caller_identity.current.account_id
+  partition = data.aws_partition.current.partition
+  region    = data.aws_region.current.region
+
+  tags       = merge(var.tags, { "etcd-aws:cluster" = var.name })
+  named_tags = merge({ Name = var.name }, local.tags)
+}
+
+module "backup" {
+  source = "./backup"
+
+  name          = var.name
+  node_role_arn = aws_iam_role.node.arn
+  kms_key_arn   = var.kms_key_arns.backup
+  version_days  = var.backup_version_days
+  force_destroy = !var.deletion_protection
+  tags          = local.tags
+}
+
+# The first node fills both secrets, so no key is in Terraform's state.
+resource "aws_secretsmanager_secret" "authority" {
+  name_prefix = "${var.name}-authority-"
+  description = "Certificate authority of the etcd cluster ${var.name}. Only members may read it"
+  kms_key_id  = var.kms_key_arns.tls
+  tags        = local.tags
+}
+
+resource "aws_secretsmanager_secret" "client" {
+  name_prefix = "${var.name}-client-"
+  description = "Client certificate for the etcd cluster ${var.name}"
+  kms_key_id  = var.kms_key_arns.tls
+  tags        = local.tags
+}
+
+resource "aws_cloudwatch_log_group" "audit" {
+  name              = "/etcd-aws/${var.name}"
+  retention_in_days = 365
+  tags              = local.tags
+}
+
+resource "aws_cloudwatch_log_stream" "audit" {
+  log_group_name = aws_cloudwatch_log_group.audit.name
+  name           = "audit"
+}
+
+# This empty log group guards the cluster. Terraform must delete it before all that it depends on, and AWS refuses that.
+# prevent_destroy cannot take a variable, and has no effect once the module's block is removed or renamed.
+resource "aws_cloudwatch_log_group" "deletion_protection" {
+  name                        = "/etcd-aws/${var.name}.deletion-protection"
+  deletion_protection_enabled = var.deletion_protection
+  retention_in_days           = 1
+  tags                        = local.tags
+
+  # These depend on everything else.
+  depends_on = [aws_autoscaling_group_tag.members, aws_cloudwatch_metric_alarm.members, aws_sns_topic_subscription.email]
+
+  # Whatever replaces one of these must pass the guard, too.
+  lifecycle {
+    replace_triggered_by = [aws_autoscaling_group.members.arn, aws_security_group.members.id, aws_secretsmanager_secret.authority.arn]
+  }
+}
