@@ -10,8 +10,8 @@ import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public record DiskSpace(MaintenanceClient client, OwnDisk disk) {
             reports(own);
         }
         for (Path copy : copies) {
-            if (Files.deleteIfExists(copy)) {
+            if (DurableFiles.delete(copy)) {
                 log.info("deleted {}, which a failed defragmentation had left", copy);
             }
         }

@@ -1,6 +1,7 @@
 package io.etcdaws.node;
 
 import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.Links;
 import java.io.ByteArrayInputStream;
@@ -10,11 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The files and programs of a node. Tests give it another root directory and other programs. */
 public record Machine(Path root, Programs programs) {
@@ -93,16 +94,14 @@ public record Machine(Path root, Programs programs) {
             return;
         }
         createDirectories(link.resolveSibling(""));
-        Path temporary = link.resolveSibling(link.getFileName() + ".new");
-        Files.deleteIfExists(temporary);
-        Files.move(Files.createSymbolicLink(temporary, Path.of(target)), link, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.linkSymbolically(link, Path.of(target));
     }
 
     /** Everybody may read those that are new, whatever the umask is. */
     public void createDirectories(Path directory) throws IOException {
         if (!Files.exists(Links.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
             createDirectories(directory.resolve("..").normalize());
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
     }
@@ -110,5 +109,13 @@ public record Machine(Path root, Programs programs) {
     public void grant(Path path, Access access) throws IOException {
         programs.require("chown", access.owner(), Links.resolve(path).toString());
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(access.mode()));
+    }
+
+    /** Waits until the disks with these paths have all changes, also those of other programs, such as systemctl, chown and rpm. */
+    public void flush(String... files) throws IOException {
+        Stream<String> existing =
+                Stream.of(files).map(this::path).filter(Files::exists).map(Path::toString);
+        programs.require(Stream.concat(Stream.of("sync", "-f", root.toString()), existing)
+                .toArray(String[]::new));
     }
 }

@@ -3,6 +3,7 @@ package io.etcdaws.proxy;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobParts;
 import io.etcdaws.platform.jobs.Occasion;
@@ -88,7 +89,7 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
                 etcd.clientHttpPort().orElse(etcd.clientPort()),
                 etcd.clientScheme().equals("https"),
                 certificate.isPresent());
-        Files.createDirectories(haproxy.directory());
+        DurableFiles.createDirectories(haproxy.directory());
         try {
             if (certificate.isPresent()) {
                 renew(haproxy, certificate.get());

@@ -6,7 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
-import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -98,8 +98,7 @@ record ClassArchive(Path jar, Path file) {
         if (ChildProcess.run(silently(command), Duration.ofMinutes(30), "The next start tries again")
                         .exitCode()
                 == 0) {
-            AtomicFile.sync(draft);
-            Files.move(draft, file);
+            DurableFiles.keep(draft, file);
         }
         Files.deleteIfExists(draft);
     }

@@ -8,7 +8,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,7 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
         /** The file appears as a whole, and must be new. */
         public void moveTo(Path file) throws IOException {
             Files.setPosixFilePermissions(snapshot, PosixFilePermissions.fromString("rw-------"));
-            AtomicFile.sync(snapshot);
-            Files.move(snapshot, file);
+            DurableFiles.keep(snapshot, file);
         }
     }
 

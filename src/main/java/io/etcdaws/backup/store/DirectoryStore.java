@@ -4,10 +4,10 @@ import io.etcdaws.backup.rules.namespace.Obstacle;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -20,7 +20,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -189,11 +188,8 @@ public final class DirectoryStore implements SnapshotStore {
             @Override
             public boolean commit() throws IOException {
                 out.close();
-                try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                    written.force(true);
-                }
                 try {
-                    Files.createLink(target, unfinished);
+                    DurableFiles.link(target, unfinished);
                     return true;
                 } catch (FileAlreadyExistsException e) {
                     return false;
@@ -211,7 +207,7 @@ public final class DirectoryStore implements SnapshotStore {
     /** Java's message would only be the path. */
     static void createDirectories(Path directory) throws IOException {
         try {
-            Files.createDirectories(directory, OWNER_ONLY);
+            DurableFiles.createDirectories(directory, OWNER_ONLY);
         } catch (FileAlreadyExistsException e) {
             throw new IOException("cannot create " + directory + ": " + e.getFile() + " is not a directory", e);
         }
@@ -270,7 +266,7 @@ public final class DirectoryStore implements SnapshotStore {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(root.resolve(name));
+        DurableFiles.delete(root.resolve(name));
     }
 
     @Override

@@ -5,10 +5,10 @@ import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.DataFiles;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.SharedFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -66,7 +66,7 @@ public final class EntryFile implements EntryStore {
     }
 
     public void delete() throws IOException {
-        Files.deleteIfExists(path());
+        DurableFiles.delete(path());
     }
 
     private Path path() {

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.Links;
@@ -49,13 +50,12 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
             return false;
         }
         new SharedFile(target).replace(content);
-        syncDirectory(directoryOf(target));
         return true;
     }
 
     @Override
     public void checkWritable() throws IOException {
-        Files.delete(AtomicFile.createTemporary(prepare()));
+        AtomicFile.checkWritable(prepare());
     }
 
     private Path prepare() throws IOException {
@@ -109,11 +109,11 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
             throw new WriteProblem("the directory " + parent + " does not exist. Create " + directory
                     + ", mount it into the container, or set peers-file.path to another file");
         }
-        Files.createDirectory(directory);
+        DurableFiles.createDirectories(directory);
         // Set separately because of the umask.
         Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .setPermissions(DIRECTORY_MODE);
-        syncDirectory(parent);
+        DurableFiles.flushDirectory(directory);
     }
 
     private static boolean holds(Path target, String content) {
@@ -122,20 +122,6 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         } catch (IOException e) {
             // The file is replaced. A write reports any problem.
             return false;
-        }
-    }
-
-    /** Makes the change survive a power failure. */
-    private static void syncDirectory(Path directory) throws IOException {
-        try {
-            AtomicFile.sync(directory);
-        } catch (IOException e) {
-            // Some file systems do not support this, or the directory is not readable.
-            if (!WriteProblem.isUnsupportedSync(e)) {
-                throw new WriteProblem("the file was written but may not survive a power failure, because the"
-                        + " directory "
-                        + directory + " cannot be synced (" + e.getMessage() + "). Check the disk");
-            }
         }
     }
 }

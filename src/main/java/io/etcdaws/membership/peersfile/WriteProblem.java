@@ -1,6 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.Links;
 import java.io.IOException;
@@ -39,16 +40,9 @@ final class WriteProblem extends IOException {
         return "cannot write the peers file " + path + ": " + cause(path, problem);
     }
 
-    /** Whether the file system does not support the sync. */
-    static boolean isUnsupportedSync(IOException problem) {
-        String reason = reason(problem);
-        return problem instanceof AccessDeniedException
-                || reason.contains("Invalid argument")
-                || reason.contains("Operation not supported");
-    }
-
     private static String cause(Path path, Exception problem) {
         if (problem instanceof WriteProblem
+                || problem instanceof DurableFiles.NotFlushed
                 || problem instanceof Links.Untrusted
                 || problem instanceof InexpressibleException) {
             return String.valueOf(problem.getMessage());

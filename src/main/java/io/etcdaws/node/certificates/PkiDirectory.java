@@ -4,6 +4,7 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.etcd.credentials.Pem;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SharedFile;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
@@ -12,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ record PkiDirectory(Machine machine) {
                 PkiFile file = replacement.file();
                 staged.put(file.name(), replacement.content(), file.isSecret() ? SECRET : Machine.Access.PUBLIC);
                 if (Files.exists(machine.path(file.path()), LinkOption.NOFOLLOW_LINKS)) {
-                    Files.createLink(staged.path(file.name() + OLD), machine.path(file.path()));
+                    DurableFiles.link(staged.path(file.name() + OLD), machine.path(file.path()));
                 }
             }
             // After a signal, the process ends only when it has closed the directory, which needs this monitor.
@@ -82,6 +82,9 @@ record PkiDirectory(Machine machine) {
                         replaced.add(replacement.file());
                     }
                 } catch (IOException e) {
+                    if (e instanceof DurableFiles.NotFlushed) {
+                        replaced.add(replacements.get(replaced.size()).file());
+                    }
                     putBack(replaced, staged);
                     throw e;
                 }
@@ -99,13 +102,13 @@ record PkiDirectory(Machine machine) {
             if (Files.exists(old, LinkOption.NOFOLLOW_LINKS)) {
                 rename(old, last);
             } else {
-                Files.delete(machine.path(last.path()));
+                DurableFiles.delete(machine.path(last.path()));
             }
             replaced.remove(last);
         }
     }
 
     private void rename(Path from, PkiFile to) throws IOException {
-        Files.move(from, machine.path(to.path()), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(from, machine.path(to.path()));
     }
 }

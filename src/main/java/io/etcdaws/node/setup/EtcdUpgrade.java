@@ -14,6 +14,7 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ final class EtcdUpgrade {
                 List.of("restart-etcd", "--timeout", options.restartLimit().orElseThrow()));
         Verdict verdict = watch(result.succeeded(), old);
         if (verdict == Verdict.SUCCEEDED) {
-            Files.deleteIfExists(host.path(Layout.PREVIOUS_ETCD));
+            DurableFiles.delete(host.path(Layout.PREVIOUS_ETCD));
             return;
         }
         if (verdict == Verdict.KEEP_NEW) {
@@ -143,7 +144,7 @@ final class EtcdUpgrade {
     private void startOld(Optional<EtcdVersion> oldVersion, WayBack back) throws IOException {
         if (oldProgram.equals(Optional.of(Layout.PREVIOUS_ETCD)) && !back.hasInherited(Layout.PREVIOUS_ETCD)) {
             String installed = RunningEtcd.installedPath(host);
-            Files.deleteIfExists(host.path(Layout.ETCD_CHECKSUM));
+            DurableFiles.delete(host.path(Layout.ETCD_CHECKSUM));
             host.machine().put(installed, host.path(Layout.PREVIOUS_ETCD), Access.PROGRAM);
             back.cannotUndo(installed + ", which is again the version that ran");
         }

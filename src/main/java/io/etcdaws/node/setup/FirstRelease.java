@@ -4,11 +4,11 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -64,12 +64,12 @@ record FirstRelease(Host host) {
             back.keep(kept);
             if (file.equals(OPTIONS)) {
                 // It stays until the end, so that another run continues after a crash.
-                Files.copy(
-                        host.path(file), kept, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+                DurableFiles.copy(host.path(file), kept);
             } else {
                 host.systemd().disable(name, back);
                 back.keep(file);
-                Files.move(host.path(file), kept, StandardCopyOption.REPLACE_EXISTING);
+                DurableFiles.copy(host.path(file), kept);
+                DurableFiles.delete(host.path(file));
             }
         }
         link(OPTIONS, "setup.options", back);

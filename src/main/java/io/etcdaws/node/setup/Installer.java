@@ -10,6 +10,7 @@ import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class Installer {
                 host.systemd().disableAndStop(unit, back);
                 if (unit.equals(Units.PERIODIC)) {
                     // Otherwise status would report that periodic mode has ended.
-                    Files.deleteIfExists(host.path(Layout.PERIODIC_LOCK));
+                    DurableFiles.delete(host.path(Layout.PERIODIC_LOCK));
                 }
             }));
         }
@@ -146,7 +147,7 @@ final class Installer {
     private void installEtcd(EtcdRelease release, WayBack back) throws IOException {
         upgrade.keepRunningProgram(release.newEtcd().orElseThrow(), back);
         back.keep(Layout.ETCD_CHECKSUM);
-        Files.deleteIfExists(host.path(Layout.ETCD_CHECKSUM)); // After a crash, neither version counts as installed.
+        DurableFiles.delete(host.path(Layout.ETCD_CHECKSUM)); // After a crash, neither version counts as installed.
         for (Map.Entry<String, Path> program : release.programs().entrySet()) {
             back.keep(program.getKey());
             note(program.getKey(), host.machine().put(program.getKey(), program.getValue(), Access.PROGRAM));

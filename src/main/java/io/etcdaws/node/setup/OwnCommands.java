@@ -3,6 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -52,7 +53,7 @@ record OwnCommands(Host host, SetupOptions options) {
         if (result.succeeded() && Files.exists(host.path(file), LinkOption.NOFOLLOW_LINKS)) {
             for (Path old : older) {
                 if (!old.equals(host.path(file))) {
-                    Files.deleteIfExists(old);
+                    DurableFiles.delete(old);
                 }
             }
         }

@@ -1,12 +1,10 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,18 +45,13 @@ record RunRecord(Host host) {
     void add(Kind kind, String value) throws IOException {
         Path file = host.path(FILE);
         try {
-            if (!Files.exists(file)) {
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            }
-            Files.writeString(
-                    file, "\n" + kind + " " + value + ";", StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
+            DurableFiles.append(file, "\n" + kind + " " + value + ";");
         } catch (IOException e) {
             throw FileErrors.at(file, e);
         }
     }
 
     void delete() throws IOException {
-        Files.deleteIfExists(host.path(FILE));
+        DurableFiles.delete(host.path(FILE));
     }
 }

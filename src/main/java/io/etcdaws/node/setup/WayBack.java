@@ -4,8 +4,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Rollback;
 import io.etcdaws.node.setup.RunRecord.Kind;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
@@ -96,7 +97,7 @@ final class WayBack implements Closeable {
                 if (differs && entry.kind() == Kind.KEPT) {
                     record.add(Kind.CHANGED, path);
                 }
-                Files.deleteIfExists(spareOf(path));
+                DurableFiles.delete(spareOf(path));
             }
         }
         entries.stream().filter(entry -> returning.contains(entry.value())).forEach(this::inherit);
@@ -122,7 +123,7 @@ final class WayBack implements Closeable {
     private void inherit(RunRecord.Entry entry) {
         Path path = host.path(entry.value());
         if (entry.kind() == Kind.NEW) {
-            add(() -> Files.deleteIfExists(path));
+            add(() -> DurableFiles.delete(path));
         } else if (Files.exists(spareOf(path), NOFOLLOW_LINKS) && spares.add(spareOf(path))) {
             add(() -> putBack(path));
         }
@@ -140,8 +141,8 @@ final class WayBack implements Closeable {
     private void putBack(Path path) throws IOException {
         Path spare = spareOf(path);
         spares.remove(spare); // If the move fails, the operator needs it.
-        Files.move(spare, path, StandardCopyOption.ATOMIC_MOVE);
-        Files.deleteIfExists(spare);
+        DurableFiles.rename(spare, path);
+        DurableFiles.delete(spare);
     }
 
     /** The last one runs first. */
@@ -184,7 +185,7 @@ final class WayBack implements Closeable {
                 keep(parent);
             }
             record.add(Kind.NEW, path);
-            add(() -> Files.deleteIfExists(path));
+            add(() -> DurableFiles.delete(path));
             return;
         }
         if (!Files.isSymbolicLink(path)) {
@@ -192,9 +193,9 @@ final class WayBack implements Closeable {
         }
         Path spare = spareOf(path);
         if (!Files.isDirectory(path, NOFOLLOW_LINKS) && spares.add(spare)) {
-            Files.deleteIfExists(spare);
+            DurableFiles.delete(spare);
             record.add(Kind.KEPT, path);
-            Files.createLink(spare, path);
+            DurableFiles.link(spare, path);
             add(() -> putBack(path));
         }
     }
@@ -253,6 +254,7 @@ final class WayBack implements Closeable {
     public void close() throws IOException {
         try (lock) {
             if (resumed && lock.isOpen()) {
+                host.machine().flush(Layout.UNITS, Layout.PROGRAM, Layout.STATE, Layout.DATA);
                 record.delete();
             }
             spares.forEach(spare -> spare.toFile().delete());

@@ -5,6 +5,7 @@ import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.InstanceNote;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.SharedFile;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -280,10 +280,10 @@ public final class EtcdData implements ReplaceableData {
         // etcd empties a separate log directory when it starts without data, so the log goes with the data.
         boolean separate = hasSeparateLog() && !WriteAheadLog.in(log).isEmpty();
         if (separate) {
-            LogFiles.copy(log, Files.createDirectories(member).resolve(WAL));
+            LogFiles.copy(log, DurableFiles.createDirectories(member).resolve(WAL));
         }
         if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
-            Files.move(member, kept, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(member, kept);
         }
         if (separate) {
             LogFiles.delete(log);
@@ -296,7 +296,7 @@ public final class EtcdData implements ReplaceableData {
         if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(member + " exists; an etcd has started meanwhile");
         }
-        Files.move(prepared, member, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(prepared, member);
         // Until its log is there, too, etcd-aws refuses to start the data.
         if (hasSeparateLog()) {
             LogFiles.copy(member.resolve(WAL), log);

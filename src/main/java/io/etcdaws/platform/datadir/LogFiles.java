@@ -1,10 +1,8 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
@@ -12,28 +10,20 @@ import java.util.List;
 final class LogFiles {
     private LogFiles() {}
 
-    /** The files appear only when all are complete and on the disk. */
+    /** Copies the newest file first, because etcd would take the older ones alone for a whole log. Continues an interrupted run. */
     static void copy(Path from, Path to) throws IOException {
-        List<Path> files = WriteAheadLog.in(from).files();
-        Files.createDirectories(to, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        for (Path file : files) {
-            AtomicFile.sync(Files.copy(file, unfinished(file, to), StandardCopyOption.REPLACE_EXISTING));
+        DurableFiles.createDirectories(
+                to, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        for (Path file : WriteAheadLog.in(from).files()) {
+            DurableFiles.copy(file, to.resolve(file.getFileName()));
         }
-        for (Path file : files) {
-            Files.move(unfinished(file, to), to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-        }
-        AtomicFile.sync(to);
     }
 
     /** Deletes only the log's own files, the newest last, because it tells whose data this was. */
     static void delete(Path directory) throws IOException {
         List<Path> files = WriteAheadLog.in(directory).files();
         for (int index = files.size() - 1; index >= 0; index--) {
-            Files.delete(files.get(index));
+            DurableFiles.delete(files.get(index));
         }
-    }
-
-    private static Path unfinished(Path file, Path directory) {
-        return directory.resolve(file.getFileName() + ".tmp");
     }
 }

@@ -8,7 +8,6 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
@@ -17,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 
-/** Replaces a file in one step, so that a reader sees the old content or the new one, also after a crash. */
+/** Replaces a file in one step, so that a reader sees the old content or the new one. The new one survives a power failure. */
 public final class AtomicFile {
     private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-r--r--");
 
@@ -44,21 +43,19 @@ public final class AtomicFile {
                 filler.fill(Channels.newOutputStream(channel), temporary);
                 channel.force(true);
             }
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(temporary, target);
         } finally {
             Files.deleteIfExists(temporary);
         }
     }
 
-    /** Waits until a file, or the names in a directory, are on the disk. */
-    public static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
+    /** Fails if no file can be created beside the target. */
+    public static void checkWritable(Path target) throws IOException {
+        Files.delete(createTemporary(target));
     }
 
     /** Creates a hidden file beside the target. */
-    public static Path createTemporary(Path target) throws IOException {
+    private static Path createTemporary(Path target) throws IOException {
         deleteAbandoned(target);
         return Files.createTempFile(target.toAbsolutePath().resolveSibling(""), prefixFor(target), ".tmp");
     }

@@ -74,6 +74,7 @@ public record SharedFile(Path path) {
             replaceIn(directory, content, permissions);
             return path;
         });
+        DurableFiles.flushName(path);
     }
 
     private <T> T inDirectory(Use<T> use) throws IOException {
