@@ -17,6 +17,7 @@ import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceNote;
 import io.etcdaws.model.Pause;
+import io.etcdaws.model.Recovery;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.WantedData;
 import io.etcdaws.model.aws.InstanceId;
@@ -65,6 +66,8 @@ class StoredFormatsTest {
             75dae59c | 3 | replacing | 5c8a3dbd729d33e7 | i-00000001 | i-00000002 | e352a8fdc4d1ca52
             75dae59c | 4 | serving   | 5c8a3dbd729d33e7 |            |            | e352a8fdc4d1ca52
             75dae59c | 8 | restoring | 5a36e4a5d7b435f4 | i-00000001 |            | 3f946c3d53ba7e99 5c8a3dbd729d33e7 e352a8fdc4d1ca52
+            590dd1c4 | 1 | serving   | e352a8fdc4d1ca52 |            |            |
+            590dd1c4 | 6 | serving   | b772f1ef82c7d45  |            |            | 537f38630b629eec e352a8fdc4d1ca52
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -75,8 +78,7 @@ class StoredFormatsTest {
             @Nullable String fenced,
             @Nullable String replaced)
             throws IOException {
-        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt"))
-                .get(line - 1);
+        String text = clusterTag(commit, line);
         List<InstanceId> confirmed = words(fenced).stream().map(InstanceId::new).toList();
         Optional<PendingRestore> restore = Optional.ofNullable(on)
                 .map(id -> new PendingRestore(new InstanceId(id), confirmed, state.equals("replacing")));
@@ -105,8 +107,7 @@ class StoredFormatsTest {
     @ParameterizedTest
     @CsvSource({"10,", "11, i-00000002"})
     void readsTheLimitOfARestoreAndWritesTheSameText(int line, @Nullable String newerOn) throws IOException {
-        String text =
-                Files.readAllLines(RELEASED.resolve("75dae59c/stored/tags.txt")).get(line - 1);
+        String text = clusterTag("75dae59c", line);
         String old = "1d8b128c07eb4f51";
         var limit = new RevisionLimit(
                 ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new));
@@ -119,11 +120,44 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, 5,", "3, 5,", "5, 4, 537f38630b629eec@1798784762240004", "9, , e352a8fdc4d1ca52@45"})
+    void readsTheWantedDataOfARestoreAndWritesTheSameText(int line, @Nullable Long revision, @Nullable String limit)
+            throws IOException {
+        String text = clusterTag("590dd1c4", line);
+        WantedData wanted =
+                revision == null ? WantedData.LATEST : WantedData.at(ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
+        ClusterTag tag = ClusterTag.parse(text);
+
+        assertEquals(Optional.of(wanted), tag.restore().flatMap(PendingRestore::wanted));
+        assertEquals(Optional.ofNullable(limit), tag.limit().map(RevisionLimit::toString));
+        assertEquals(text, tag.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, true", "9, true", "10, false"})
+    void readsTheRecordOfARecoveryAndWritesTheSameText(int line, boolean underWay) throws IOException {
+        String text = clusterTag("590dd1c4", line);
+        var recovery = new Recovery(
+                Instant.parse("2027-01-01T06:31:23Z"),
+                Recovery.Source.BACKUP,
+                45,
+                Instant.parse("2027-01-01T06:30:43Z"),
+                Instant.parse("2027-01-01T06:30:44Z"));
+        ClusterTag tag = ClusterTag.parse(text);
+
+        assertEquals(Optional.of(recovery), tag.recovery());
+        assertEquals(List.of("e352a8fdc4d1ca52"), tag.replaced());
+        assertEquals(underWay, tag.restore().isPresent());
+        assertEquals(text, tag.toString());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "fb450a68, 1121dc77de07b2fc, 1e8aba2dfc0e331f",
         "e5468a21, c8e56121b6836f64, 6e9eba22d9bfbb40",
         "5e8e247d, c8e56121b6836f64, 6e9eba22d9bfbb40",
-        "75dae59c, ca22bb76fd5e3500, e352a8fdc4d1ca52"
+        "75dae59c, ca22bb76fd5e3500, e352a8fdc4d1ca52",
+        "590dd1c4, ca22bb76fd5e3500, e352a8fdc4d1ca52"
     })
     void readsTheNoteBesideDataAndWritesTheSameText(String commit, String member, String cluster) throws IOException {
         Path data = RELEASED.resolve(commit + "/stored/data");
@@ -139,7 +173,7 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fb450a68", "75dae59c"})
+    @ValueSource(strings = {"fb450a68", "75dae59c", "590dd1c4"})
     void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText(String commit) throws IOException {
         String note = note(RELEASED.resolve(commit + "/stored/before-first-start"));
 
@@ -171,14 +205,22 @@ class StoredFormatsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "snapshots, 2026-12-31T000000Z, false, ca22bb76fd5e3500,",
-        "other-snapshots, 2026-12-31T100833Z, false, , no other member served",
-        "other-snapshots, 2026-12-31T101002Z, true, ca22bb76fd5e3500,"
+        "75dae59c, snapshots, 2026-12-31T000000Z, false, ca22bb76fd5e3500,",
+        "75dae59c, other-snapshots, 2026-12-31T100833Z, false, , no other member served",
+        "75dae59c, other-snapshots, 2026-12-31T101002Z, true, ca22bb76fd5e3500,",
+        "590dd1c4, snapshots, 2027-01-01T000000Z, false, ca22bb76fd5e3500,",
+        "590dd1c4, other-snapshots, 2027-01-01T062530Z, false, , no other member served",
+        "590dd1c4, other-snapshots, 2027-01-01T062606Z, true, ca22bb76fd5e3500,"
     })
     void readsTheConfirmationAndQuotaOfASnapshotAndWritesTheSameText(
-            String directory, String time, boolean beforeRestore, @Nullable String confirmedBy, @Nullable String whyNot)
+            String commit,
+            String directory,
+            String time,
+            boolean beforeRestore,
+            @Nullable String confirmedBy,
+            @Nullable String whyNot)
             throws IOException {
-        Path store = RELEASED.resolve("75dae59c/stored").resolve(directory);
+        Path store = RELEASED.resolve(commit + "/stored").resolve(directory);
         SnapshotId id = SnapshotId.parse("e352a8fdc4d1ca52/" + time).orElseThrow();
         Snapshots snapshots = Snapshots.of(new DirectoryStore(store), "etcd-1");
         Snapshot snapshot = snapshots.find(id).orElseThrow();
@@ -195,32 +237,38 @@ class StoredFormatsTest {
         }
     }
 
-    @Test
-    void readsWhichClusterHasBegunWithABackup() throws IOException {
-        var store = new DirectoryStore(RELEASED.resolve("75dae59c/stored/begun"));
+    @ParameterizedTest
+    @CsvSource({"75dae59c, 5a1d057ceaa49198", "590dd1c4, f8a96306d92d7052"})
+    void readsWhichClusterHasBegunWithABackup(String commit, String cluster) throws IOException {
+        var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/begun"));
         BootstrapMark mark = new BootstrapMark(new StoredGroup(store, "etcd-2"));
 
         assertTrue(mark.exists());
         // If the mark exists, these calls only compare the cluster.
-        assertTrue(mark.write(ClusterId.parseHex("5a1d057ceaa49198"), "s3://other"));
+        assertTrue(mark.write(ClusterId.parseHex(cluster), "s3://other"));
         assertFalse(mark.write(ClusterId.parseHex("e352a8fdc4d1ca52"), "s3://other"));
     }
 
-    @Test
-    void readsTheRecentNamesOfRecordedChanges() {
-        var store = new DirectoryStore(RELEASED.resolve("75dae59c/stored/snapshots"));
+    @ParameterizedTest
+    @CsvSource({
+        "75dae59c, 2026-12-31T100726.870Z, 2026-12-31T100737.125Z",
+        "590dd1c4, 2027-01-01T062450.495Z, 2027-01-01T062504.069Z"
+    })
+    void readsTheRecentNamesOfRecordedChanges(String commit, String fourthAt, String fifthAt) {
+        var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/snapshots"));
 
         assertEquals(
                 Optional.of(List.of(
-                        "0000000000000000004_4_2026-12-31T100726.870Z_0.changes",
-                        "0000000000000000005_5_2026-12-31T100737.125Z_0.changes")),
+                        "0000000000000000004_4_" + fourthAt + "_0.changes",
+                        "0000000000000000005_5_" + fifthAt + "_0.changes")),
                 store.recentAfter("@changes/etcd-1/e352a8fdc4d1ca52/", ChangeFile.after(3)));
     }
 
     @ParameterizedTest
     @CsvSource({
         "5e8e247d, 2026-12-28T02:12:48Z, 2026-12-28T04:12:48Z, 00000001",
-        "75dae59c, 2026-12-31T10:07:57Z, 2026-12-31T12:07:57Z, 00000001 00000002"
+        "75dae59c, 2026-12-31T10:07:57Z, 2026-12-31T12:07:57Z, 00000001 00000002",
+        "590dd1c4, 2027-01-01T06:25:09Z, 2027-01-01T08:25:09Z, 00000002 00000001"
     })
     void readsAPauseWithItsConfirmationAndWritesTheSameText(String commit, Instant from, Instant until, String seenBy)
             throws IOException {
@@ -233,13 +281,17 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"5e8e247d", "75dae59c"})
+    @ValueSource(strings = {"5e8e247d", "75dae59c", "590dd1c4"})
     void readsTheEndOfAPauseAndWritesTheSameText(String commit) throws IOException {
         Map<String, String> tags = tags(commit, "resumed.txt");
         Pause pause = Pause.in(tags).orElseThrow();
 
         assertTrue(pause.isResume());
         assertEquals(tags.get(Pause.TAG), pause.tag());
+    }
+
+    private static String clusterTag(String commit, int line) throws IOException {
+        return Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt")).get(line - 1);
     }
 
     private static Map<String, String> tags(String commit, String file) throws IOException {

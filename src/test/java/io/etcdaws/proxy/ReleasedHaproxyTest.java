@@ -1,7 +1,6 @@
 package io.etcdaws.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.config.Defaults;
@@ -16,36 +15,48 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** An HAProxy that has started with the files of 75dae59c serves after an upgrade, until periodic mode restarts it. */
+/** An HAProxy that has started with the files of a release serves after an upgrade, until periodic mode restarts it. */
+@ParameterizedClass
+@CsvSource({"75dae59c, 127.150.3.", "590dd1c4, 127.150.4."})
 class ReleasedHaproxyTest {
-    private static final Path STORED = Path.of("src/test/resources/released/75dae59c/stored/haproxy");
-
     /** The commands on HAProxy's socket use these names. */
     private static final Pattern NAMES = Pattern.compile("(?m)^ *(stats socket|backend|listen|server) \\S+| crt \\S+");
 
     private static final HaproxyConfig CONFIG = new HaproxyConfig(2379, 2379, true, true);
 
+    private final Path stored;
+    private final String present;
+
+    ReleasedHaproxyTest(String commit, String network) {
+        this.stored = Path.of("src/test/resources/released", commit, "stored/haproxy");
+        this.present = CONFIG.text(List.of(
+                new Destination("i-00000001", Address.parse(network + 1), Optional.empty()),
+                new Destination("i-00000002", Address.parse(network + 2), Optional.empty())));
+    }
+
     @Test
-    void restartsItForTheNewChecks() throws IOException {
-        assertFalse(Files.readString(STORED.resolve(HaproxyConfig.FILE))
-                .contains("description " + CONFIG.description() + "\n"));
+    void restartsItExactlyIfTheConfigurationHasChanged() throws IOException {
+        String released = Files.readString(stored.resolve(HaproxyConfig.FILE));
+
+        assertEquals(released.equals(present), released.contains("description " + CONFIG.description() + "\n"));
     }
 
     /** The old HAProxy must follow the members as long as its new files cannot be written. */
     @Test
     void keepsTheNames() throws IOException {
-        Destination member = new Destination("i-00000001", Address.parse("10.0.0.1"), Optional.empty());
-        List<String> missing = new ArrayList<>(namesIn(Files.readString(STORED.resolve(HaproxyConfig.FILE))));
+        List<String> missing = new ArrayList<>(namesIn(Files.readString(stored.resolve(HaproxyConfig.FILE))));
 
-        missing.removeAll(namesIn(CONFIG.text(List.of(member))));
+        missing.removeAll(namesIn(present));
 
         assertEquals(List.of(), missing);
     }
 
     @Test
     void readsTheCertificateAndWritesTheSameText() throws Exception {
-        Path file = STORED.resolve(HaproxyConfig.CERTIFICATE);
+        Path file = stored.resolve(HaproxyConfig.CERTIFICATE);
         Optional<CheckCertificate> certificate = CheckCertificate.read(Defaults.ETCD
                 .with("clientScheme", "https")
                 .with("certFile", Optional.of(file))

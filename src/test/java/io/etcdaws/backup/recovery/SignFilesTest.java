@@ -12,10 +12,12 @@ import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,22 @@ class SignFilesTest {
         assertEquals(
                 "1 voter i-0000000a\nfe learner unknown\nend\n",
                 Files.readString(file("2026-01-01T120010.000Z_c1_7.txt")));
+    }
+
+    @Test
+    void readsASignOf590dd1c4AndWritesTheSameFile() throws IOException {
+        String name = "2027-01-01T063043.638Z_e352a8fdc4d1ca52_45.txt";
+        Path released = Path.of("src/test/resources/released/590dd1c4/stored/signs/@alive/etcd-1", name);
+        var sign =
+                new SignOfLife(Instant.parse("2027-01-01T06:30:43.638Z"), ClusterId.parseHex("e352a8fdc4d1ca52"), 45);
+        List<Seat> members = List.of(
+                new Seat(MemberId.parseHex("2b688658e37b7e49"), true, InstanceId.fromName("i-00000002")),
+                new Seat(MemberId.parseHex("ca22bb76fd5e3500"), true, InstanceId.fromName("i-00000001")));
+
+        files().write(sign, members);
+
+        assertEquals(Files.readString(released), Files.readString(file(name)));
+        assertEquals(new LastSigns(List.of(sign), members), files().read(sign.at()));
     }
 
     @Test

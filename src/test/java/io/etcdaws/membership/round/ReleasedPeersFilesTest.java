@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recognizes the peers files that released commits wrote, and writes the same bytes for the same cluster. */
 class ReleasedPeersFilesTest {
@@ -60,6 +61,7 @@ class ReleasedPeersFilesTest {
 
         assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, extended(format, data));
         assertOpens("75dae59c/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
+        assertOpens("590dd1c4/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
     }
 
     private static PeersFileSettings extended(PeersFileFormat format, String dataDirectory) {
@@ -76,10 +78,15 @@ class ReleasedPeersFilesTest {
         assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
         assertOpens("5e8e247d/stored/peers/plain.systemd", "127.101.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("75dae59c/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens("590dd1c4/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
     }
 
     @ParameterizedTest
-    @CsvSource({"5e8e247d, c8e56121b6836f64, 10, 1139677215", "75dae59c, ca22bb76fd5e3500, 12, -247369677"})
+    @CsvSource({
+        "5e8e247d, c8e56121b6836f64, 10, 1139677215",
+        "75dae59c, ca22bb76fd5e3500, 12, -247369677",
+        "590dd1c4, ca22bb76fd5e3500, 12, 3455810078"
+    })
     void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
         Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
         Trial failed = new Trial(Trial.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
@@ -95,7 +102,8 @@ class ReleasedPeersFilesTest {
     @CsvSource({
         "e5468a21, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
         "5e8e247d, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
-        "75dae59c, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
+        "75dae59c, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
+        "590dd1c4, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
     })
     void opensTheFilesBesideIt(String commit, String cluster, String own, String other) {
         Path peersFile = Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers");
@@ -108,9 +116,10 @@ class ReleasedPeersFilesTest {
         assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
     }
 
-    @Test
-    void opensTheLastEntryAndTheLockOfPeriodicMode() {
-        Path stored = Path.of("src/test/resources/released/75dae59c/stored");
+    @ParameterizedTest
+    @ValueSource(strings = {"75dae59c", "590dd1c4"})
+    void opensTheLastEntryAndTheLockOfPeriodicMode(String commit) {
+        Path stored = Path.of("src/test/resources/released", commit, "stored");
         Path peersFile = stored.resolve("peers/etcd-peers");
         EtcdData data = new EtcdData(stored.resolve("data"), EtcdData.Origin.SETTING, Optional.empty());
         var identity = data.inspect().directory().identity().orElseThrow();
