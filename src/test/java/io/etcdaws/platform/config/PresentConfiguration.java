@@ -37,6 +37,10 @@ public final class PresentConfiguration {
     private static final String COMPANIONS = """
             etcd-aws.etcd { client-scheme = https, peer-scheme = https, username = root, password-file = "A-FILE" }
             etcd-aws.etcd.tls { cert-file = "A-FILE", key-file = "A-FILE" }
+            """;
+
+    /** Only for their own keys, because they rule out a plain peer port. */
+    private static final String PEER_COMPANIONS = """
             etcd-aws.etcd.peer-tls { cert-file = "A-FILE", key-file = "A-FILE" }
             """;
 
@@ -86,7 +90,8 @@ public final class PresentConfiguration {
     }
 
     private Optional<String> refusal(String key, String value, Overrides withFile) throws IOException {
-        String text = COMPANIONS + "etcd-aws." + key + " = \"" + value + "\"";
+        String companions = COMPANIONS + (key.startsWith("etcd.peer-tls.") ? PEER_COMPANIONS : "");
+        String text = companions + "etcd-aws." + key + " = \"" + value + "\"";
         Files.writeString(file, text.replace(FILE, file.toString()));
         try {
             Settings.load(withFile, Map.of());
