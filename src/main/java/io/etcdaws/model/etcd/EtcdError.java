@@ -17,9 +17,17 @@ public final class EtcdError {
 
     private static final Pattern FATAL =
             Pattern.compile("\"level\":\"(?:fatal|panic)\"|\"msg\":\"failed to verify flags\"");
-    private static final Pattern TEXT = Pattern.compile("\"(?:msg|error)\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+    private static final Pattern TEXT =
+            Pattern.compile("\"(?:msg|error|environment-variable)\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+    private static final Pattern SHADOWED = Pattern.compile("conflicting environment variable.*?\\b(ETCD_[A-Z0-9_]+)");
 
     private EtcdError() {}
+
+    /** The variable that etcd refuses because it also has the flag, if that is the error. */
+    public static Optional<String> shadowedVariable(String error) {
+        return SHADOWED.matcher(error).results().map(found -> found.group(1)).findFirst();
+    }
 
     /** The last error that ends etcd, unless etcd has served since. The oldest line comes first. */
     public static Optional<String> in(List<String> lines) {

@@ -9,8 +9,10 @@ import io.etcdaws.model.Trial;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.etcd.EtcdError;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -31,6 +33,10 @@ public final class EtcdExit {
         if ((error.isEmpty() && doubt.isEmpty()) || isExplainedElsewhere(seen)) {
             return Optional.empty();
         }
+        Optional<String> shadowed = error.flatMap(EtcdError::shadowedVariable);
+        if (shadowed.isPresent()) {
+            return shadowed.map(EtcdExit::givenTwice);
+        }
         List<PeerUrl> others = peerUrlsOfOthers(seen);
         if (error.orElse("").contains(NO_PEER_ANSWERS) && !others.isEmpty()) {
             return Optional.of(unreachable(others));
@@ -47,6 +53,16 @@ public final class EtcdExit {
                 : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
         return Optional.of(exits.and(finding + ", so its data is not touched")
                 .then(Fix.of("if it is the data, see \"A member has bad data\" in docs/runbooks.md")));
+    }
+
+    private static Problem givenTwice(String variable) {
+        String flag = "--"
+                + variable.substring("ETCD_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
+        return new Problem(
+                "etcd on this node exits, because it gets both the flag " + flag + " and the variable " + variable,
+                Fix.of(
+                        "remove " + flag + " from etcd's unit, reload the unit, and restart etcd",
+                        ToolCommand.RESTART_ETCD));
     }
 
     private static boolean isExplainedElsewhere(Observation seen) {
