@@ -38,6 +38,7 @@ final class Conversation {
     private final Cancellable timer;
     private final Set<Exchange> open = new LinkedHashSet<>();
     private Optional<String> ended = Optional.empty();
+    private volatile boolean anyAnswer;
 
     Conversation(Connections connections, Purpose purpose, Duration deadline) {
         this.connections = connections;
@@ -66,8 +67,9 @@ final class Conversation {
         Exchange exchange;
         synchronized (this) {
             if (ended.isPresent()) {
-                return failedFuture(
-                        new EtcdException(Kind.TIMED_OUT, label + ": not sent, no time left " + ended.get()));
+                // TIMED_OUT says that something listens there.
+                Kind kind = anyAnswer ? Kind.TIMED_OUT : Kind.NO_CONNECTION;
+                return failedFuture(new EtcdException(kind, label + ": not sent, no time left " + ended.get()));
             }
             try {
                 PeerUrl.parse(baseUrl);
@@ -160,6 +162,7 @@ final class Conversation {
 
         private void answered(Connection through, HttpReply answer) {
             log.debug("{}: answered", label);
+            anyAnswer = true;
             if (connection.compareAndSet(through, null)) {
                 if (purpose == Purpose.QUESTION) {
                     connections.keep(through);

@@ -188,6 +188,16 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
     }
 
     @Test
+    void aRequestThatWasNeverSentDoesNotShowThatAnythingListens() {
+        Conversation late = new Conversation(
+                new Connections(KIT.system(), Credentials.none()),
+                Conversation.Purpose.QUESTION,
+                SettingsBuilder.TIMEOUT);
+        late.close();
+        assertFails(Kind.NO_CONNECTION, late.send(endpoint.clientUrl(), HttpRequest.GET("/version")));
+    }
+
+    @Test
     void closesAConnectionThatHasEndedAlready() {
         clientPort.otherwise(RESET);
         Connections pool = new Connections(KIT.system(), Credentials.none());
