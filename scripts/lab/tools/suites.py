@@ -79,7 +79,7 @@ ALL = [
     java("rollback", "membership", "RolledBackVolumeIT"),
     java("compare", "membership backup", "CompareIT ConfirmedSnapshotIT EtcdCalibrationIT"),
     java("periodic", "membership", "PeriodicIT LifecycleIT LaunchHookIT JoinIT"),
-    java("hand-work", "membership", "HandWorkIT LocalPeerUrlIT OverruledTagIT EtcdsOwnOptionsIT"),
+    java("hand-work", "membership", "HandWorkIT HandMadeMembersIT LocalPeerUrlIT OverruledTagIT EtcdsOwnOptionsIT"),
     java("faults", "membership", "BadDiskIT FailureIT FaultIT HandOverIT", needs_root=True),
     java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
     java("restore-bad-day", "backup", "BadDayRestoreIT"),

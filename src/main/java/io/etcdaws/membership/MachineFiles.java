@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.PeersFile;
+import io.etcdaws.membership.peersfile.PlacementFile;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
@@ -8,10 +9,13 @@ import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Examination;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -20,13 +24,17 @@ import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +51,7 @@ final class MachineFiles implements LocalFiles {
     private final PeersFileSettings peersFileSettings;
     private final EtcdData data;
     private final StartLock lock;
+    private final PlacementFile placements;
     private final ConfigFileSearch configFile;
     private final CredentialFiles credentials;
     private final Consumer<Credentials> renewed;
@@ -59,6 +68,7 @@ final class MachineFiles implements LocalFiles {
         this.peersFileSettings = settings.peersFile();
         this.data = settings.dataDirectory().data();
         this.lock = new StartLock(settings.peersFile().path());
+        this.placements = new PlacementFile(settings.peersFile().path());
         this.configFile = new ConfigFileSearch(data, settings.peersFile().path());
         this.credentials = new CredentialFiles(settings.etcd());
         this.renewed = renewed;
@@ -101,7 +111,25 @@ final class MachineFiles implements LocalFiles {
                 machine(),
                 lock.startedShortlyBefore(Instant.now()),
                 expiring,
-                Optional.empty());
+                Optional.empty(),
+                placements.read(),
+                ownHostsIn(content));
+    }
+
+    private static Set<Address> ownHostsIn(Optional<String> peersFile) {
+        return peersFile.flatMap(StoredPeersFile::parse).stream()
+                .flatMap(cluster -> cluster.ownPeerUrls().stream())
+                .map(PeerUrl::host)
+                .filter(MachineFiles::isOfThisMachine)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isOfThisMachine(Address host) {
+        try {
+            return !host.isName() && NetworkInterface.getByInetAddress(InetAddress.getByName(host.inUrl())) != null;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private Optional<InstanceId> machine() {
@@ -155,6 +183,15 @@ final class MachineFiles implements LocalFiles {
     @Override
     public void claim(InstanceId instance) {
         data.claim(instance);
+    }
+
+    @Override
+    public void store(Placements known) {
+        try {
+            placements.write(known);
+        } catch (IOException e) {
+            log.warn("cannot store the instances of the members beside the peers file: {}", e.getMessage());
+        }
     }
 
     @Override

@@ -38,7 +38,16 @@ public final class ClusterFinder {
                 .toList();
         List<Serving> healthy =
                 only(answers, Serving.class).filter(Serving::healthy).toList();
-        return healthy.isEmpty() ? findWithoutQuorum(answers, peers, group) : findWithQuorum(healthy, peers, group);
+        if (healthy.isEmpty()) {
+            return findWithoutQuorum(answers, peers, group);
+        }
+        List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
+        boolean several = ids.size() > 1
+                || Twins.in(group, self, peers).stream()
+                        .anyMatch(it -> ids.contains(it.onFirst().cluster()) && it.areSeparateClusters());
+        return several
+                ? new FoundClusters(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty())
+                : findWithQuorum(healthy, peers, group);
     }
 
     /** Like {@link Observation#clusters}, but a cluster that has a leader counts as serving although it has the alarm CORRUPT. */
@@ -73,10 +82,7 @@ public final class ClusterFinder {
     }
 
     private static FoundClusters findWithQuorum(List<Serving> healthy, Map<Address, PeerState> peers, Group group) {
-        List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
-        if (ids.size() > 1) {
-            return new FoundClusters(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty());
-        }
+        List<ClusterId> ids = List.of(healthy.get(0).cluster());
         Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
                 .map(source -> view(source.cluster(), source.members(), source.leader(), peers, group));

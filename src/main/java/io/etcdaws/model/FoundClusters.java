@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * What {@link ClusterFinder} has found.
  *
- * @param ids the clusters with quorum; if there is none, those whose members answer
+ * @param ids the clusters with quorum; if there is none, those whose members answer. {@link Twins} share one id
  * @param view the cluster, if there is one and it has a member list
  */
 public record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView> view) {
@@ -40,7 +40,7 @@ public record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView
     }
 
     public boolean isSeveral() {
-        return ids.size() > 1;
+        return kind == Kind.SEVERAL_WITH_QUORUM || kind == Kind.SEVERAL_WITHOUT_QUORUM;
     }
 
     /** Whether any cluster has quorum. */

@@ -264,9 +264,14 @@ public record Observation(
                 .isPresent();
     }
 
-    /** Whether etcd runs on this node but does not answer. No firewall can explain that at the node's own address. */
-    public boolean ownEtcdHangs() {
+    /** Whether the probe of this node got no answer. On an overloaded machine, that also happens if no etcd runs. */
+    public boolean isOwnEtcdSilent() {
         return ownEtcd() instanceof PeerState.Silent silent && !silent.equals(PeerState.Silent.NOT_ASKED);
+    }
+
+    /** Whether etcd is known to run on this node, and does not answer. */
+    public boolean ownEtcdHangs() {
+        return isOwnEtcdSilent() && (ownEtcd().hangs() || ownEtcd().runsUnreadably());
     }
 
     /** The member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */

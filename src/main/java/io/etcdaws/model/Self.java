@@ -27,7 +27,17 @@ public final class Self {
     private static boolean belongsToOtherInstance(Member member, Observation observation) {
         boolean runsHere = observation.ownEtcd() instanceof PeerState.Serving serving
                 && serving.self().equals(member.id());
-        return !runsHere && !InstanceId.fromName(member.name()).stream().allMatch(observation::isSelf);
+        return !runsHere && !ownerOf(member, observation).stream().allMatch(observation::isSelf);
+    }
+
+    /** The instance that the list gives to the member of this node's data. A note beside the data counts more than an address. */
+    public static Optional<InstanceId> ownerOf(Member member, Observation observation) {
+        boolean byAddress = InstanceId.isCustomName(member.name())
+                && observation.dataDirectory().writtenOn().isEmpty()
+                && !isHere(member, observation);
+        return byAddress
+                ? observation.group().instanceOf(member).map(Instance::id)
+                : InstanceId.fromName(member.name());
     }
 
     /**

@@ -45,4 +45,17 @@ public record Certificates(Path directory) {
         // On a busy machine, TLS handshakes take longer than the default. Each round would then begin them again.
         node.with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
     }
+
+    /** Gives the peer port of a protected node this authority instead. */
+    public void protectPeerPort(LabNode node) {
+        String authority = directory.resolve("ca.pem").toString();
+        String certificate = directory.resolve("node.pem").toString();
+        String key = directory.resolve("node.key").toString();
+        node.withEtcdFlag("--peer-trusted-ca-file=" + authority)
+                .withEtcdFlag("--peer-cert-file=" + certificate)
+                .withEtcdFlag("--peer-key-file=" + key)
+                .with("ETCD_AWS_ETCD_PEER_TLS_CA_FILE", authority)
+                .with("ETCD_AWS_ETCD_PEER_TLS_CERT_FILE", certificate)
+                .with("ETCD_AWS_ETCD_PEER_TLS_KEY_FILE", key);
+    }
 }

@@ -117,6 +117,8 @@ final class Faults {
                 byOperator(new MembershipChange.Add(
                         PeerUrl.parse("http://10.9.9." + step.amount() + ":2380"), step.amount() % 2 == 0));
             case OPERATOR_HOST, UNKNOWN_INSTANCE -> world.leader().ifPresent(leader -> addHost(step, leader));
+            case NAME_BY_HAND -> world.handWork.name(machine, "etcd" + step.amount());
+            case START_WITH_DEFAULT_IDS -> machines.forEach(world.handWork::startWithDefaultIds);
             case STRAY_ETCD -> startStray(step, machine);
             case RESTORE_BY_HAND -> world.handWork.restore(machine);
             case IGNORE_PEERS_FILE -> world.handWork.launchWithConfigFile();

@@ -1,7 +1,11 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.etcd.ClusterState;
+import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.program.Launcher;
 import io.etcdaws.simulation.program.Launcher.PeersFileText;
 import java.time.Instant;
 import java.util.List;
@@ -46,6 +50,23 @@ public final class HandWork {
             world.diskFaults.lose(machine);
             machine.data = world.launcher.judge(machine, alone(machine)).fresh().orElseThrow();
             world.reboot(machine);
+        }
+    }
+
+    void name(SimulatedInstance machine, String name) {
+        machine.givenName = Optional.of(name);
+        world.reboot(machine);
+    }
+
+    void startWithDefaultIds(SimulatedInstance machine) {
+        if (machine.data == null && machine.etcd == null) {
+            List<PeerUrl> local = List.of(PeerUrl.parse("http://localhost:2380"));
+            ClusterState state = new PeersFileText(true, "default", Map.of("default", local), Launcher.TOKEN).initial();
+            machine.data =
+                    new DataDisk(state.cluster(), state.members().get(0).id(), List.of(), world.etcd.root(state));
+            world.strays.add(state.cluster());
+            world.disturbed();
+            world.etcd.start(machine, "default");
         }
     }
 

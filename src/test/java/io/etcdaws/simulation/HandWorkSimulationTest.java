@@ -63,6 +63,23 @@ final class HandWorkSimulationTest {
                         "sends: promote i-00000002");
     }
 
+    @Test
+    void aMemberWithACustomNameIsReplacedEvenIfAllProgramsRestart() {
+        KeptSchedule.of(1, 3, EtcdModel.Version.V3_5, 150_000, Plan.Option.HOOKS)
+                .at(40_000, Kind.NAME_BY_HAND, 2, 3)
+                .at(119_000, Kind.CRASH, 0, 5)
+                .at(119_000, Kind.CRASH, 1, 5)
+                .at(120_000, Kind.TERMINATE, 2, 1)
+                .assertAlwaysReaches(2, "TERMINATE", "sends: remove etcd3", "sends: promote i-00000004");
+    }
+
+    @Test
+    void twoClustersWithEtcdsDefaultIdsAreToldApart() {
+        KeptSchedule.of(1, 2, EtcdModel.Version.V3_5, 90_000, Plan.Option.HOOKS)
+                .at(6_000, Kind.START_WITH_DEFAULT_IDS, 0, 1)
+                .assertReaches("START_WITH_DEFAULT_IDS", "run separate clusters", "all faults stop", "  converged");
+    }
+
     private void assertConvergesDuringPause(Step... steps) {
         String[] duringAndAfter = paused(steps);
         assertTrue(duringAndAfter[0].contains("members are now"), duringAndAfter[0]);

@@ -232,6 +232,10 @@ public record Step(long at, Kind kind, int who, int amount) {
 
         /** The machine's voter gets etcd's default peer URL, which leads each machine to itself. */
         LIST_AT_LOCALHOST,
+        /** An operator gives the machine's member a custom name, and reboots the machine. */
+        NAME_BY_HAND,
+        /** A package starts etcd with its default ids on each machine without data. An operator removes that data when all faults stop. */
+        START_WITH_DEFAULT_IDS,
         /** The store loses the data of its newest snapshot, and keeps the description. */
         LOSE_NEWEST_SNAPSHOT,
         /** A client writes when the program, after its next snapshot, first asks another member for its revision. */

@@ -8,6 +8,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Twins;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,9 @@ public record ClusterVerdict(Level level, String state, String detail) {
     public static ClusterVerdict of(Observation seen) {
         if (seen.clusters().isSeveral()) {
             return new ClusterVerdict(Level.DOWN, "Split", "the group has more than one cluster");
+        }
+        if (!Twins.in(seen).isEmpty()) {
+            return new ClusterVerdict(Level.DOWN, "Split", "two instances run the same member");
         }
         if (seen.peers(Serving.class).anyMatch(it -> it.database().corrupt())) {
             return new ClusterVerdict(Level.DOWN, "Not serving", "etcd has raised the alarm CORRUPT");

@@ -44,7 +44,8 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
                         .forEach(other -> list.fail(
                                 CheckName.NODES,
                                 instance.id() + " has no connection to " + other,
-                                "open port 2380 between the two, in both directions"));
+                                "open port " + other.peerUrls().get(0).port()
+                                        + " between the two, in both directions"));
             } else {
                 list.fail(CheckName.NODES, instance.id() + " " + state.describe(), toBringBack(instance, state));
             }

@@ -9,7 +9,9 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.Twins;
 import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Member;
@@ -57,13 +59,18 @@ public record Cards(
                 .findFirst();
         Optional<PeerState> state = instance.address().map(seen.peers()::get);
         String lifecycle = instance.lifecycle().map(LifecycleState::apiName).orElse("");
+        Optional<InstanceId> twin = Twins.in(seen).stream()
+                .flatMap(it -> it.twinOf(instance.id()).stream())
+                .findFirst();
         return new Card(
                 instance.id().value(),
                 instance.id().value(),
                 instance.zone(),
                 member.map(this::role).orElse(NO_MEMBER),
-                state.map(PeerState::summary).orElse("not reached yet"),
-                severity(member, state),
+                twin.map(other -> "split from " + other)
+                        .or(() -> state.map(PeerState::summary))
+                        .orElse("not reached yet"),
+                twin.isPresent() ? Severity.BAD : severity(member, state),
                 Describe.states(instance),
                 Move.of(lifecycle),
                 facts(instance.address(), member, state));
@@ -119,6 +126,7 @@ public record Cards(
     private Map<String, String> facts(Optional<Address> address, Optional<Member> member, Optional<PeerState> state) {
         Map<String, String> facts = new LinkedHashMap<>();
         member.filter(Member::learner).flatMap(this::progress).ifPresent(it -> facts.put("Progress", it));
+        member.map(Member::name).filter(InstanceId::isCustomName).ifPresent(it -> facts.put("Member", it));
         address.ifPresent(it -> facts.put("Address", it.host()));
         if (state.isPresent() && state.get() instanceof Serving serving) {
             facts.put("etcd", serving.version());

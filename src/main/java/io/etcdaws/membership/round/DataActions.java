@@ -1,6 +1,8 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.model.Placements;
+import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
@@ -30,6 +32,15 @@ record DataActions(Environment environment) {
     /** Notes beside the data that this instance uses it. Nobody waits for that. */
     void claim(InstanceId instance) {
         environment.blocking().execute(() -> environment.files().claim(instance));
+    }
+
+    /** Only periodic mode on a member stores them. Nobody waits for that. */
+    void storeIfChanged(Placements known, LocalFiles.Contents stored) {
+        if (environment.isPeriodic()
+                && environment.policy().role() == Policy.Role.MEMBER
+                && !known.equals(stored.placements())) {
+            environment.blocking().execute(() -> environment.files().store(known));
+        }
     }
 
     CompletionStage<Outcome> setAside() {

@@ -177,7 +177,7 @@ public final class Inquirer {
         var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
         observer.tell(new Observer.Observe(
                 self,
-                Memory.blank(),
+                Memory.blank().with(files.placements()),
                 examination,
                 GroupScanner.Depth.FULL,
                 Optional.empty(),

@@ -5,8 +5,10 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -15,6 +17,7 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The files on this machine. All calls block, and all but {@link #tryData} and {@link #stoppedSnapshot} only briefly. */
@@ -28,6 +31,7 @@ public interface LocalFiles {
      * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
      * @param configFile only {@link #read} looks for it
+     * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
      */
     record Contents(
             DataDirectory dataDirectory,
@@ -36,7 +40,9 @@ public interface LocalFiles {
             Optional<InstanceId> machine,
             boolean etcdEndedEarly,
             Optional<Condition> expiring,
-            Optional<EtcdConfigFile> configFile) {
+            Optional<EtcdConfigFile> configFile,
+            Placements placements,
+            Set<Address> ownHosts) {
         Contents with(Examination found) {
             return with(dataDirectory.with(found));
         }
@@ -46,11 +52,21 @@ public interface LocalFiles {
         }
 
         private Contents with(DataDirectory data) {
-            return new Contents(data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile);
+            return new Contents(
+                    data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile, placements, ownHosts);
         }
 
         public Contents with(Optional<EtcdConfigFile> found) {
-            return new Contents(dataDirectory, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, found);
+            return new Contents(
+                    dataDirectory,
+                    peersFile,
+                    fitsSettings,
+                    machine,
+                    etcdEndedEarly,
+                    expiring,
+                    found,
+                    placements,
+                    ownHosts);
         }
 
         /** Whether the peers file belongs to this node. A copied disk has another node's file. */
@@ -58,8 +74,9 @@ public interface LocalFiles {
             if (!names(node.id())) {
                 return PeersFileState.MISSING;
             }
-            boolean moved = !contains("//" + Pattern.quote(node.address().inUrl()) + ":");
-            return !moved && fitsSettings ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
+            return storedClusterAt(node.address()).isPresent() && fitsSettings
+                    ? PeersFileState.CURRENT
+                    : PeersFileState.OUTDATED;
         }
 
         /** Whether the peers file belongs to this instance, if its address is unknown. A file that cannot be read back then stays, because no other can be made. */
@@ -73,6 +90,11 @@ public interface LocalFiles {
         /** The cluster that the peers file describes. */
         Optional<InitialCluster> storedCluster() {
             return peersFile.flatMap(StoredPeersFile::parse);
+        }
+
+        /** The same, unless the peer URL in the file no longer leads to the node with this address. */
+        Optional<InitialCluster> storedClusterAt(Address address) {
+            return storedCluster().filter(it -> it.mayLeadTo(address, ownHosts));
         }
 
         private boolean names(InstanceId instance) {
@@ -126,6 +148,9 @@ public interface LocalFiles {
 
     /** Notes beside etcd's data which instance uses it. */
     void claim(InstanceId instance);
+
+    /** Stores the placements for later processes. A failure is only logged. */
+    void store(Placements placements);
 
     void allowStart();
 

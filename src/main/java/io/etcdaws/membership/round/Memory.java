@@ -1,6 +1,7 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.model.Group;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Address;
@@ -30,6 +31,7 @@ record Memory(
         Instant groupScannedAt,
         int groupScans,
         Map<MemberId, Sighting> sightings,
+        Placements placements,
         Optional<ClusterId> clusterSeen,
         PeriodicMemory periodic) {
     record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
@@ -40,7 +42,15 @@ record Memory(
     }
 
     static Memory blank() {
-        return new Memory(List.of(), Instant.MIN, Instant.MIN, 0, Map.of(), Optional.empty(), PeriodicMemory.blank());
+        return new Memory(
+                List.of(),
+                Instant.MIN,
+                Instant.MIN,
+                0,
+                Map.of(),
+                Placements.NONE,
+                Optional.empty(),
+                PeriodicMemory.blank());
     }
 
     Memory withScan(Group group, Instant at) {
@@ -52,7 +62,14 @@ record Memory(
                 .toList();
         boolean same = groupScans > 0 && seen.equals(listed);
         return new Memory(
-                seen, same ? groupSince : at, at, same ? groupScans + 1 : 1, sightings, clusterSeen, periodic);
+                seen,
+                same ? groupSince : at,
+                at,
+                same ? groupScans + 1 : 1,
+                sightings,
+                placements,
+                clusterSeen,
+                periodic);
     }
 
     /**
@@ -60,14 +77,14 @@ record Memory(
      * booting.
      */
     Memory notQuiet() {
-        return new Memory(listed, groupScannedAt, groupScannedAt, 0, sightings, clusterSeen, periodic);
+        return new Memory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, periodic);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
     Memory withoutProofs(Set<MemberId> members) {
         Map<MemberId, Sighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, left, clusterSeen, periodic);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, periodic);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
@@ -76,15 +93,24 @@ record Memory(
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, seen, clusterSeen, periodic);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, periodic);
     }
 
     Memory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, first, periodic);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, periodic);
+    }
+
+    /** Begins with the placements that an earlier process has stored, unless this one knows some. */
+    Memory orStored(Placements stored) {
+        return placements.equals(Placements.NONE) ? with(stored) : this;
+    }
+
+    Memory with(Placements known) {
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, periodic);
     }
 
     Memory with(PeriodicMemory known) {
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, clusterSeen, known);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
     }
 }

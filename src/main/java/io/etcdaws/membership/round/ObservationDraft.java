@@ -87,6 +87,7 @@ record ObservationDraft(
                     && inGroup(member).isEmpty()) {
                 InstanceId.fromName(member.name())
                         .ifPresentOrElse(ids::add, () -> member.peerUrls().forEach(url -> addresses.add(url.host())));
+                lastSeenOn(member).ifPresent(ids::add);
             }
         }
         for (InstanceId id : lost()) {
@@ -116,7 +117,7 @@ record ObservationDraft(
                 peers,
                 learned.sightings(),
                 continuity(learned, files, pause, now));
-        return new Finished(seen, learned);
+        return new Finished(seen, learned.with(learned.placements().after(seen)));
     }
 
     private Memory learn(Instant now) {
@@ -197,11 +198,21 @@ record ObservationDraft(
 
     /** What AWS says about the instance of a member. Without a new answer, the last one stays. */
     private Optional<Sighting> read(Member member) {
-        Optional<InstanceId> id = InstanceId.fromName(member.name());
+        Optional<InstanceId> id = InstanceId.fromName(member.name()).or(() -> lastSeenOn(member));
         return sighting(inGroup(member), inEc2(member))
                 .or(() -> lookUp.filter(it -> it.asked().covers(member))
-                        .map(it -> Sighting.once(id, InstanceState.NOT_FOUND, false, it.at())))
+                        .map(it -> sighting(id.flatMap(group::find), id.flatMap(this::found))
+                                .orElse(Sighting.once(id, InstanceState.NOT_FOUND, false, it.at()))))
                 .or(() -> Optional.ofNullable(memory.sightings().get(member.id())));
+    }
+
+    /** It counts only if no instance has the member's address now: the member may have moved with its network interface. */
+    private Optional<InstanceId> lastSeenOn(Member member) {
+        return peers.values().stream()
+                .filter(peer -> peer.reportedMembers().contains(member))
+                .flatMap(peer -> peer.reportedCluster().stream())
+                .flatMap(cluster -> memory.placements().instanceOf(member, cluster).stream())
+                .findFirst();
     }
 
     private Optional<Sighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {

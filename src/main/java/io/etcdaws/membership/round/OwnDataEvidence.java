@@ -9,6 +9,7 @@ import io.etcdaws.model.Group;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.InitialCluster;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,8 +66,9 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
         return self.map(Node::id).or(files::machine).map(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
             Optional<ClusterTag> tag = group.flatMap(Group::clusterTag);
-            return new OwnData.Known(
-                    instance, self, files.dataDirectory(), peersFile, files.storedCluster(), tag, doubt);
+            Optional<InitialCluster> stored =
+                    self.map(Node::address).map(files::storedClusterAt).orElseGet(files::storedCluster);
+            return new OwnData.Known(instance, self, files.dataDirectory(), peersFile, stored, tag, doubt);
         });
     }
 }

@@ -283,8 +283,9 @@ public final class Reconciler {
         Depth depth = known.round().followsConverged() ? Depth.LIGHT : Depth.FULL;
         Examination examination = basis.files().dataDirectory().examination();
         var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
+        Memory memory = known.memory().orStored(basis.files().placements());
         observer.tell(new Observer.Observe(
-                basis.self(), known.memory(), examination, depth, lastGroup, basis.recheck(), Set.of(), replyTo));
+                basis.self(), memory, examination, depth, lastGroup, basis.recheck(), Set.of(), replyTo));
         return observing(known, basis);
     }
 
@@ -362,6 +363,7 @@ public final class Reconciler {
             return early ? goOn(known, Outcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
         }
         reporter.decided(decision);
+        new DataActions(environment).storeIfChanged(found.memory().placements(), basis.files());
         launchExtender.tell(new LaunchExtender.Observed(seen));
         enactor.tell(new Enactor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
         return acting(known);

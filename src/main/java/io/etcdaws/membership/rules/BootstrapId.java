@@ -20,7 +20,14 @@ import java.util.Optional;
  * membership} package.
  */
 public final class BootstrapId {
+    private static final MemberId OF_DEFAULTS = MemberId.parseHex("8e9e05c52164694d");
+
     private BootstrapId() {}
+
+    /** Whether the data has the ids that etcd gets without options, as when a package starts it. They are the same on every machine. */
+    static boolean areDefaults(DataDirectory data) {
+        return data.identity().filter(ids -> ids.member().equals(OF_DEFAULTS)).isPresent();
+    }
 
     /** The id of the cluster that members with these peer URLs form with this {@code --initial-cluster-token}. */
     public static ClusterId of(Collection<List<PeerUrl>> members, String token) {

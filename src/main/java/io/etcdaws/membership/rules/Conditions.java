@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.EtcdExit;
 import io.etcdaws.membership.rules.advice.MissingQuorum;
+import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -16,6 +17,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.Twins;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
@@ -123,6 +125,11 @@ public final class Conditions {
                     Kind.ETCD_HANGS,
                     "etcd on this node is running but does not answer",
                     Fix.of("if it does not recover within a minute, restart it", ToolCommand.RESTART_ETCD));
+        } else if (observation.isOwnEtcdSilent()) {
+            add(
+                    Kind.ETCD_HANGS,
+                    "the probe of etcd's ports on this node got no answer, so it is unknown whether etcd runs",
+                    NodeFault.FIX_FOR_OWN_SILENCE);
         }
     }
 
@@ -139,6 +146,7 @@ public final class Conditions {
     }
 
     private void checkSeveralClusters() {
+        Twins.in(observation).forEach(twins -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, twins.problem())));
         Set<ClusterId> clusters = group.clusters(observation.peers(), observation.self());
         if (clusters.size() > 1) {
             add(

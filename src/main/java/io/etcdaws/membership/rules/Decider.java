@@ -22,7 +22,9 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.Twins;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
@@ -163,8 +165,8 @@ public final class Decider {
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {
-        String why = observation.ownEtcdHangs()
-                ? "this node is a member of the cluster, but its etcd does not answer"
+        String why = observation.isOwnEtcdSilent()
+                ? "this node is a member of the cluster, but no etcd answers here"
                 : Rebuilding.describeStart(observation)
                         .orElse("this node is a member of the cluster, so etcd continues with its data");
         return new WritePeersFile(
@@ -174,7 +176,7 @@ public final class Decider {
 
     private Decision replaceLostDisk(Member own, ClusterView view) {
         String lost = "this node's data directory is empty, but the cluster still lists it as a member";
-        // Only a refused connection proves that no etcd runs here. Silence means that it hangs.
+        // Only a refused connection proves that no etcd runs here. A silent one may hang.
         PeerState here = observation.ownEtcd();
         if (!(here instanceof NotServing) || !Removal.isUnresponsive(own, view)) {
             return Wait.untilSafe(
@@ -257,9 +259,14 @@ public final class Decider {
         if (starts && observation.dataDirectory().holdsData()) {
             return startWithOwnData("the group has members of more than one cluster");
         }
-        String fix = FoundClusters.FIX_FOR_SEVERAL;
-        Reason reason = Rule.SEVERAL_CLUSTERS.because(
-                "the group has members of more than one cluster: " + found.ids(), Describe.peers(observation));
+        Problem problem = Twins.in(observation).stream()
+                .map(Twins::problem)
+                .findFirst()
+                .orElse(new Problem(
+                        "the group has members of more than one cluster: " + found.ids(),
+                        Fix.of(FoundClusters.FIX_FOR_SEVERAL)));
+        Fix fix = problem.fix();
+        Reason reason = Rule.SEVERAL_CLUSTERS.because(problem.text(), Describe.peers(observation));
         return found.serves() ? new Refuse(fix, reason) : Wait.untilSafe("one cluster with quorum", fix, reason);
     }
 

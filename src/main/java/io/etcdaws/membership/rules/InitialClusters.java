@@ -49,7 +49,21 @@ final class InitialClusters {
 
     /** For a node with data. etcd ignores the list, and cannot form a second cluster with it if the data is lost. */
     static InitialCluster toRestart(Observation observation, Policy policy) {
-        return existing(observation.self(), ofGroup(observation, policy));
+        return observation
+                .clusters()
+                .view()
+                .filter(view -> Self.in(view, observation)
+                        .filter(own -> hasOwnHost(own, observation))
+                        .isPresent())
+                .map(view -> toJoin(view, observation))
+                .orElseGet(() -> existing(observation.self(), ofGroup(observation, policy)));
+    }
+
+    /** Whether the others reach this node's member under a DNS name or a second address. */
+    private static boolean hasOwnHost(Member own, Observation observation) {
+        return !own.isAt(observation.self().address())
+                && !Self.isElsewhere(own, observation)
+                && !isListedAsLocal(own, observation);
     }
 
     /** The same without knowledge of other nodes. */

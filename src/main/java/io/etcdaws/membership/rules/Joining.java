@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.Removal.Verdict;
+import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -71,6 +72,14 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         PeerState here = observation.ownEtcd();
         if (here instanceof NotServing || here.equals(Silent.NOT_ASKED)) {
             return Optional.empty();
+        }
+        if (observation.isOwnEtcdSilent() && !observation.ownEtcdHangs()) {
+            return Optional.of(Wait.untilSafe(
+                    "proof that no etcd runs on this node",
+                    NodeFault.FIX_FOR_OWN_SILENCE,
+                    Rule.JOIN_CLUSTER.because(
+                            "the cluster does not list this node, and it is unknown whether another etcd runs here",
+                            here.describe())));
         }
         String why = "the cluster does not list this node, but another etcd already runs here";
         return Optional.of(Wait.untilSafe(

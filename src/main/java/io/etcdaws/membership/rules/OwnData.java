@@ -18,6 +18,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.InstanceId;
@@ -53,7 +54,7 @@ public final class OwnData {
      * What a node knows without asking a peer.
      *
      * @param node this node; empty if the instance metadata cannot be read
-     * @param stored the cluster that the peers file describes
+     * @param stored the cluster that the peers file describes; empty if its peer URL no longer leads to this node
      * @param tag the group's tag; empty if there is none or AWS did not answer
      * @param doubt see {@link #findDoubt}
      */
@@ -86,6 +87,10 @@ public final class OwnData {
         }
         if (group.filter(it -> it.desiredCapacity() == 0).isPresent()) {
             return Optional.of("the group shuts down");
+        }
+        if (BootstrapId.areDefaults(data)
+                && group.filter(it -> it.instances().size() > 1).isPresent()) {
+            return Optional.of("the data has etcd's default ids, which another instance may have, too");
         }
         return group.filter(it -> SecondCluster.isPossible(data, stored, it.clusterTag()))
                 .map(it -> "the data may belong to another cluster than the group's");
@@ -147,13 +152,8 @@ public final class OwnData {
     private static Optional<InitialCluster> toRestart(Known known, Policy policy) {
         return known.stored()
                 .filter(stored -> stored.name().equals(known.self().value()))
-                .filter(stored -> known.node().stream().allMatch(node -> isAt(node.address(), stored)))
                 .map(InitialClusters::toRestart)
                 .or(() -> known.node().map(node -> InitialClusters.toRestart(node, policy)));
-    }
-
-    private static boolean isAt(Address address, InitialCluster file) {
-        return file.ownPeerUrls().stream().map(PeerUrl::host).anyMatch(address::equals);
     }
 
     /**
@@ -215,12 +215,16 @@ public final class OwnData {
     static Optional<Decision> refuseCopiedData(Observation observation) {
         InstanceId self = observation.self().id();
         DataDirectory data = observation.dataDirectory();
+        if (isInUse(observation) && observation.clusters().isSeveral()) {
+            // The list of another cluster with the same ids says nothing about this data.
+            return refuseCopiedData(data, self);
+        }
         Optional<InstanceId> listedAs = data.identity()
                 .flatMap(own -> listed(own, observation))
-                .flatMap(member -> InstanceId.fromName(member.name()));
+                .flatMap(member -> Self.ownerOf(member, observation));
         return refuseCopiedData(data, self)
                 .or(() -> listedAs.flatMap(instance -> refuseCopiedData(data.writtenOn(instance), self)))
-                .or(() -> servesElsewhere(observation).map(address -> refuseCopyFrom("the node at " + address, data)));
+                .or(() -> servesElsewhere(observation).map(address -> refuseWhileServing(address, observation)));
     }
 
     /**
@@ -266,7 +270,10 @@ public final class OwnData {
         boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
                 || (here instanceof PeerState.Serving serving && !serving.healthy());
         DataDirectory.Identity own = observation.dataDirectory().identity().orElse(null);
-        if (own == null || !withoutQuorum || policy.periodic().isEmpty()) {
+        if (own == null
+                || !withoutQuorum
+                || policy.periodic().isEmpty()
+                || observation.clusters().isSeveral()) {
             return Optional.empty();
         }
         return observation
@@ -285,9 +292,27 @@ public final class OwnData {
                 + " terminate " + origin + " and delete the file " + InstanceNote.FILE + " beside the data instead";
     }
 
+    /** At another address of this instance, it is this node's own etcd that serves. */
+    private static Decision refuseWhileServing(Address address, Observation observation) {
+        Node self = observation.self();
+        if (observation
+                .group()
+                .find(self.id())
+                .filter(it -> it.aliases().contains(address))
+                .isEmpty()) {
+            return refuseCopyFrom("the node at " + address, observation.dataDirectory());
+        }
+        return new Refuse(
+                "add " + self.address() + " to etcd's --listen-client-urls and --listen-peer-urls, and restart etcd",
+                Rule.START_WITH_OWN_DATA.because("etcd on this node serves at " + address + ", but not at "
+                        + self.address() + ", where etcd-aws asks it"));
+    }
+
     private static Decision refuseCopyFrom(String origin, DataDirectory data) {
-        String why = "the data on this node was copied from " + origin
-                + ", and two members with the same id would lose acknowledged writes";
+        String why = (BootstrapId.areDefaults(data)
+                        ? "the data on this node has etcd's default ids, like the data of "
+                        : "the data on this node was copied from ")
+                + origin + ", and two members with the same id would lose acknowledged writes";
         return new Refuse(fixOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, Describe.ownData(data)));
     }
 

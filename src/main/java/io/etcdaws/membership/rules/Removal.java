@@ -95,9 +95,7 @@ public final class Removal {
 
     /** Whether the member belongs to no instance of this account. Such members are never removed. */
     public static boolean isForeign(Member member, Sighting sighting) {
-        return !member.name().isEmpty()
-                && InstanceId.fromName(member.name()).isEmpty()
-                && sighting.instance().isEmpty();
+        return InstanceId.isCustomName(member.name()) && sighting.instance().isEmpty();
     }
 
     /** The same if EC2 may not have been asked yet. */
@@ -105,8 +103,7 @@ public final class Removal {
         return observation
                 .sightingOf(member)
                 .map(sighting -> isForeign(member, sighting))
-                .orElseGet(() -> !member.name().isEmpty()
-                        && InstanceId.fromName(member.name()).isEmpty());
+                .orElseGet(() -> InstanceId.isCustomName(member.name()));
     }
 
     /** How long EC2 must have said this before the instance counts as gone; empty if it exists. */

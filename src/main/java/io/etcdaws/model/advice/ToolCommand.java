@@ -8,6 +8,7 @@ import java.util.List;
 /** The commands of other programs that messages advise. */
 public final class ToolCommand {
     public static final ShellCommand START_ETCD = Words.of("systemctl start etcd");
+    public static final ShellCommand STOP_ETCD = Words.of("systemctl stop etcd");
     public static final ShellCommand RESTART_ETCD = Words.of("systemctl restart etcd");
     public static final ShellCommand START_PERIODIC_MODE = Words.of("systemctl start etcd-aws");
     public static final ShellCommand STOP_PERIODIC_MODE = Words.of("systemctl stop etcd-aws");

@@ -19,6 +19,11 @@ public record InstanceId(String value) implements Comparable<InstanceId> {
         return isOne(name) ? Optional.of(new InstanceId(name)) : Optional.empty();
     }
 
+    /** Whether an operator has chosen this name of a member, so that it does not tell the instance. */
+    public static boolean isCustomName(String name) {
+        return !name.isEmpty() && !isOne(name);
+    }
+
     /** Called often, so it uses no regular expression. */
     private static boolean isOne(String text) {
         int digits = text.length() - PREFIX.length();

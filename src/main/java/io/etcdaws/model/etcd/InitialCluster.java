@@ -2,6 +2,7 @@ package io.etcdaws.model.etcd;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The content of the peers file, independent of its format.
@@ -39,6 +40,14 @@ public record InitialCluster(State state, String name, List<Entry> entries, Stri
                 .filter(entry -> entry.name().equals(name))
                 .map(entry -> PeerUrl.parse(entry.peerUrl()))
                 .toList();
+    }
+
+    /** Whether other machines may reach a node with these addresses at its peer URL. A DNS name may lead anywhere. */
+    public boolean mayLeadTo(Address primary, Set<Address> others) {
+        return ownPeerUrls().stream()
+                .map(PeerUrl::host)
+                .anyMatch(
+                        host -> host.equals(primary) || (!host.isLocal() && (host.isName() || others.contains(host))));
     }
 
     public boolean listsOthers() {

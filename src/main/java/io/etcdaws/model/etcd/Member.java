@@ -38,7 +38,7 @@ public record Member(MemberId id, String name, List<PeerUrl> peerUrls, List<Stri
         return peerUrls.stream().anyMatch(url -> url.host().equals(address));
     }
 
-    /** Its name, which is its instance's id; before its first start, its address. */
+    /** Its name, which is usually its instance's id; before its first start, its address. */
     @Override
     public String toString() {
         return name.isEmpty() ? "the new member at " + peerUrls.get(0).host() : name;

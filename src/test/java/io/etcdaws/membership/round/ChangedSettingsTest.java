@@ -10,6 +10,7 @@ import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
@@ -25,6 +26,7 @@ import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,5 +156,14 @@ class ChangedSettingsTest extends ReconcilerFixture {
         spawn(Mode.ONCE);
         metadataFails();
         assertEnded(ExitCode.DONE, "does not need to change");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcd1.example, etcd1.example", "10.0.1.1, 10.0.1.1", "10.0.9.9, 10.0.0.1", "localhost, 10.0.0.1"})
+    void keepsADnsNameOrASecondAddressOfThisMachine(String before, String after) {
+        stored(List.of(new Entry("i-0000000a", "http://" + before + ":2380")), EXTENDED);
+        files.ownHosts = Set.of(Address.parse("10.0.1.1"));
+        startWithoutAws();
+        assertRewrittenWith(List.of(new Entry("i-0000000a", "http://" + after + ":2380")));
     }
 }

@@ -5,7 +5,9 @@ import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
@@ -16,9 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** A machine's disk. */
 final class FakeFiles implements LocalFiles {
+    volatile Placements placements = Placements.NONE;
+    volatile Set<Address> ownHosts = Set.of();
     DataDirectory data = DataDirectory.UNKNOWN;
     Optional<String> peersFile = Optional.empty();
     PeersFileSettings settings = Defaults.PEERS_FILE.build();
@@ -65,7 +70,8 @@ final class FakeFiles implements LocalFiles {
         }
         boolean fits =
                 peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();
-        return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring, Optional.empty());
+        return new Contents(
+                data, peersFile, fits, machine, etcdEndedEarly, expiring, Optional.empty(), placements, ownHosts);
     }
 
     @Override
@@ -131,5 +137,10 @@ final class FakeFiles implements LocalFiles {
     @Override
     public MemberSnapshot stoppedSnapshot() throws IOException {
         throw new IOException("these files have no database");
+    }
+
+    @Override
+    public void store(Placements known) {
+        placements = known;
     }
 }

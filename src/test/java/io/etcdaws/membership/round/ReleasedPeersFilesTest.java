@@ -11,6 +11,7 @@ import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.peersfile.WitnessFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
@@ -141,7 +142,15 @@ class ReleasedPeersFilesTest {
 
         boolean fits = StoredPeersFile.fits(text.orElseThrow(), settings);
         var files = new LocalFiles.Contents(
-                DataDirectory.EMPTY, text, fits, Optional.empty(), false, Optional.empty(), Optional.empty());
+                DataDirectory.EMPTY,
+                text,
+                fits,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Placements.NONE,
+                Set.of());
         assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));
         assertEquals(PeersFileState.OUTDATED, files.peersFileOf(node("i-00000001", network + "9")));
         assertEquals(PeersFileState.MISSING, files.peersFileOf(node("i-00000002", network + "2")));

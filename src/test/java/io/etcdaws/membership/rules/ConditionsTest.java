@@ -183,8 +183,22 @@ class ConditionsTest {
 
     @Test
     void anEtcdThatHangsOnThisNodeIsReported() {
-        Scene scene = scene(A, B, C).peer("a", "silent");
-        has(Kind.ETCD_HANGS, "does not answer", "systemctl restart etcd", scene);
+        Scene scene = scene(A, B, C).peer("a", "hangs");
+        has(Kind.ETCD_HANGS, "is running but does not answer", "systemctl restart etcd", scene);
+    }
+
+    @Test
+    void aProbeWithoutAConnectionDoesNotShowThatEtcdRuns() {
+        has(
+                Kind.ETCD_HANGS,
+                "unknown whether etcd runs",
+                "systemctl status etcd",
+                scene(A, B, C).peer("a", "silent"));
+        Decisions.assertDecides(
+                "join-cluster",
+                "wait until safe",
+                "unknown whether another etcd runs",
+                Scene.of("d").nodes(A, B, C, "d silent"));
     }
 
     @Test

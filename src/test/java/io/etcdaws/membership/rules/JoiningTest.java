@@ -98,7 +98,7 @@ class JoiningTest {
             # etcd allows one learner at a time, so a one-shot run promotes it in order to join.
             c | a leader; b learner; c not-serving                         | promote b       | one learner at a time
             # That etcd may run as another member, and would not become the added one.
-            c | a leader; b voter; c silent                                | wait until safe | another etcd already runs here
+            c | a leader; b voter; c hangs                                 | wait until safe | another etcd already runs here
             # The list is compared at each first start, so joins go one at a time.
             e | a leader; b voter; c voter; d voter unnamed; e not-serving | wait for others | or for that instance to be terminated
             # Two of three voters are healthy. A fourth voter would raise the quorum to three before it starts.

@@ -2,6 +2,7 @@ package io.etcdaws.simulation.aws;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Witnesses;
 import io.etcdaws.model.aws.Announcements;
@@ -49,6 +50,9 @@ public final class SimulatedInstance {
 
     /** The highest log entry, in another file there. */
     public Map<Identity, Long> notedEntry = Map.of();
+
+    /** In a third file there. */
+    public Placements placements = Placements.NONE;
 
     public InstanceState state = InstanceState.PENDING;
 

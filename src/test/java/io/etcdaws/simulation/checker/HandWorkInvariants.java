@@ -1,7 +1,11 @@
 package io.etcdaws.simulation.checker;
 
 import io.etcdaws.membership.round.Round;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Simulation;
@@ -14,12 +18,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The program leaves a paused group alone, and an operator's mistake does not serve beside the group's cluster. */
 public record HandWorkInvariants(Simulation world) {
 
     public List<Invariant> all() {
-        return List.of(new PauseIsObeyed(), new NoSecondClusterServes());
+        return List.of(new PauseIsObeyed(), new NoSecondClusterServes(), new EqualIdsAreReported());
     }
 
     /** Only what AWS has announced disturbs a member during a pause. */
@@ -156,6 +162,30 @@ public record HandWorkInvariants(Simulation world) {
                             Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
                             !world.aws.heldFor(MAX_AGE, group -> group.desiredCapacity() > 0))
                     || world.excusedBy.wrongAwsAnswer();
+        }
+    }
+
+    /** A round in which two instances answer as the same member reports several clusters. */
+    static final class EqualIdsAreReported extends Invariant {
+        @Override
+        public void round(Program program, Round round) {
+            List<Identity> answers = round.observation().stream()
+                    .flatMap(EqualIdsAreReported::answers)
+                    .toList();
+            if (Set.copyOf(answers).size() < answers.size()
+                    && round.conditions().stream().noneMatch(it -> it.kind() == Condition.Kind.SEVERAL_CLUSTERS)) {
+                throw violated(program + " takes two instances for one member");
+            }
+        }
+
+        private static Stream<Identity> answers(Observation seen) {
+            return Stream.concat(
+                            Stream.of(seen.self().address()),
+                            seen.otherInstances().flatMap(it -> it.address().stream()))
+                    .distinct()
+                    .flatMap(address -> seen.peers().get(address) instanceof PeerState.Serving etcd
+                            ? Stream.of(new Identity(etcd.self(), etcd.cluster()))
+                            : Stream.empty());
         }
     }
 }

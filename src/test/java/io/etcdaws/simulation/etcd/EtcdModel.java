@@ -152,6 +152,10 @@ public final class EtcdModel {
 
     /** Peers alternate between two processes with the same id, because each takes over the other's raft streams. */
     private Optional<SimulatedEtcd> reachable(SimulatedEtcd from, MemberId member) {
+        if (member.equals(from.self()) && from.disk.members().size() == 1) {
+            // The only member has no streams that another process could take over.
+            return Optional.of(from).filter(it -> runs(it) && reach(it, it));
+        }
         boolean ascending = time.now() / 1000 % 2 == 0;
         for (SimulatedEtcd process :
                 ascending ? processes.values() : processes.descendingMap().values()) {

@@ -7,6 +7,7 @@ import io.etcdaws.membership.rules.Damage;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Examination;
+import io.etcdaws.model.Placements;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.aws.InstanceId;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Connects one copy of the program to its machine's disk. */
@@ -81,7 +83,9 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 hardware,
                 justStarted(),
                 Optional.empty(),
-                world.handWork.configFileOf(machine));
+                world.handWork.configFileOf(machine),
+                machine.placements,
+                Set.of(machine.address));
     }
 
     private DataDirectory data(SimulatedInstance machine) {
@@ -212,6 +216,13 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         DataDisk disk = program.machine.data;
         if (disk != null && program.countCall()) {
             disk.writtenOn = instance;
+        }
+    }
+
+    @Override
+    public void store(Placements placements) {
+        if (program.countCall() && !program.machine.fileUnwritable) {
+            program.machine.placements = placements;
         }
     }
 

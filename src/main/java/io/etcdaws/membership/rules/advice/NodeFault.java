@@ -25,6 +25,8 @@ public enum NodeFault {
     ETCD_HELD_BACK,
     ETCD_EXITS,
     ETCD_HANGS,
+    /** Nothing shows whether etcd runs on this node. */
+    OWN_SILENCE,
     UNREACHABLE,
     REJECTS,
     CLIENT_PORT_UNREADABLE,
@@ -35,6 +37,10 @@ public enum NodeFault {
 
     public static final String LAST_RESORT =
             "Terminate an instance only if it cannot come back, because its data is lost with it";
+
+    public static final Fix FIX_FOR_OWN_SILENCE = Fix.of(
+                    "check whether this machine is overloaded, and whether etcd runs", ToolCommand.STATE_OF_ETCD)
+            .then("if etcd runs, and does not answer within a minute, restart it", ToolCommand.RESTART_ETCD);
 
     public static Fix fixFor(Instance instance, Observation seen) {
         return of(instance, seen).fixFor(List.of(instance.id()));
@@ -58,8 +64,8 @@ public enum NodeFault {
 
     /** A node knows its own data, and no firewall is between it and its own etcd. */
     private NodeFault onThisNode(Observation seen) {
-        if (seen.ownEtcdHangs()) {
-            return ETCD_HANGS;
+        if (seen.isOwnEtcdSilent()) {
+            return seen.ownEtcdHangs() ? ETCD_HANGS : OWN_SILENCE;
         }
         if (this != ETCD_STOPPED) {
             return this;
@@ -90,6 +96,7 @@ public enum NodeFault {
                 Fix.of(
                         "etcd hangs there. If it does not recover within a minute, restart it",
                         ToolCommand.RESTART_ETCD);
+            case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
             case UNREACHABLE ->
                 Fix.of("open ports 2379 and 2380 between the nodes. If they are open, reboot the instance");
             case REJECTS ->

@@ -1,0 +1,100 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Two instances whose etcd have equal ids, although they are not one member, or not one cluster. etcd computes its ids from the peer URLs and
+ * the token, so each etcd that starts without options has the same ones. So has a copy of a disk.
+ */
+public record Twins(InstanceId first, Serving onFirst, InstanceId second, Serving onSecond) {
+
+    public static List<Twins> in(Observation seen) {
+        return in(seen.group(), seen.self(), seen.peers());
+    }
+
+    /** Only one address counts for each instance, because one etcd may also answer at aliases. */
+    static List<Twins> in(Group group, Node self, Map<Address, PeerState> peers) {
+        Map<Address, InstanceId> instances = new TreeMap<>();
+        for (Instance instance : group.instances()) {
+            if (!instance.id().equals(self.id())) {
+                instance.address().ifPresent(address -> instances.put(address, instance.id()));
+            }
+        }
+        instances.put(self.address(), self.id());
+
+        List<Twins> twins = new ArrayList<>();
+        Map<InstanceId, Serving> earlier = new TreeMap<>();
+        instances.forEach((address, instance) -> {
+            if (peers.get(address) instanceof Serving etcd) {
+                earlier.forEach((other, there) -> {
+                    if (areTwins(there, etcd)) {
+                        twins.add(new Twins(other, there, instance, etcd));
+                    }
+                });
+                earlier.put(instance, etcd);
+            }
+        });
+        return twins;
+    }
+
+    private static boolean areTwins(Serving one, Serving other) {
+        return one.cluster().equals(other.cluster()) && (one.self().equals(other.self()) || shareNoMember(one, other));
+    }
+
+    /** Only the list of a member with quorum is up to date. */
+    private static boolean shareNoMember(Serving one, Serving other) {
+        return Stream.of(one, other)
+                        .allMatch(it -> it.healthy() && !it.members().isEmpty())
+                && one.members().stream().noneMatch(member -> lists(other, member.id()));
+    }
+
+    private static boolean lists(Serving etcd, MemberId id) {
+        return etcd.members().stream().anyMatch(member -> member.id().equals(id));
+    }
+
+    /** Whether one of them takes writes that the other never gets. Otherwise both compete for one place in the same cluster. */
+    boolean areSeparateClusters() {
+        return servesAlone(onFirst) || servesAlone(onSecond) || shareNoMember(onFirst, onSecond);
+    }
+
+    private static boolean servesAlone(Serving etcd) {
+        return etcd.leads() && etcd.members().stream().filter(Member::voter).count() == 1;
+    }
+
+    /** Empty if the instance is none of the two. */
+    public Optional<InstanceId> twinOf(InstanceId instance) {
+        if (instance.equals(first)) {
+            return Optional.of(second);
+        }
+        return instance.equals(second) ? Optional.of(first) : Optional.empty();
+    }
+
+    public Problem problem() {
+        String finding = areSeparateClusters()
+                ? " run separate clusters that both have the id " + onFirst.cluster()
+                : " both run member " + onFirst.self() + ", so one of the two disks is a copy";
+        return new Problem(
+                first + " and " + second + finding,
+                Fix.of(
+                                "find out which of the two has the data that you need. On the other instance, stop etcd",
+                                ToolCommand.STOP_ETCD)
+                        .then(
+                                "move etcd's member directory away there, and start etcd, which then joins as a new member",
+                                ToolCommand.START_ETCD));
+    }
+}
