@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Gives a restore the lock and the installed etcd of this machine. */
 record LocalMachine(StartLock lock, HttpEtcdClient client) implements RestorePorts.Machine {
     @Override
-    public boolean tryLock() {
+    public boolean tryLock() throws IOException {
         return lock.tryTake();
     }
 

@@ -89,7 +89,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     /** Talks to this machine: its lock, its etcd and its clocks. */
     public interface Machine {
         /** Takes the lock that keeps other runs of this program from deciding how etcd starts, if it is free. */
-        boolean tryLock();
+        boolean tryLock() throws IOException;
 
         void unlock();
 

@@ -67,7 +67,7 @@ final class AutomaticRestore implements Restore.Gate {
         return begun;
     }
 
-    private Restore open(RestorePorts ports) throws CommandFailed {
+    private Restore open(RestorePorts ports) throws CommandFailed, IOException {
         return new Restore(ports, access.tool(), access.target(), request, this);
     }
 

@@ -1,5 +1,11 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.rules.course.Claim;
+import io.etcdaws.backup.rules.course.Course;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.backup.rules.course.NextStep;
+import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.course.Traces;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
@@ -57,8 +63,7 @@ import java.util.function.Supplier;
  *   <li>wait until the cluster serves, and complete the tag.
  * </ol>
  *
- * <p>If a run is interrupted after the fourth step, the same command continues with the data that is prepared. Before that, it begins
- * anew.
+ * <p>{@link Course} decides how a run goes on, also after an interruption.
  */
 public final class Restore implements Closeable {
 
@@ -149,22 +154,22 @@ public final class Restore implements Closeable {
     private final Workspace workspace;
     private final RestoredData data;
     private final GroupWatch group;
-    private final Fencing fencing;
+    private final Course course;
+private final Fencing fencing;
     private final Request request;
     private final Gate gate;
 
-    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) {
-        this(ports, tool, target, request, Gate.OPEN);
+    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) throws IOException { this(ports, tool, target, request, Gate.OPEN);
     }
 
-    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) {
-        this.gate = gate;
+    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) throws IOException { this.gate = gate;
         this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
         this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request, gate);
         this.group = new GroupWatch(ports, request);
-        this.fencing = new Fencing(group, data, tool);
+        this.course = new Course(request.call(), data.requested(request), request.timeout());
+this.fencing = new Fencing(group, data, tool, course);
         this.request = request;
     }
 
@@ -172,48 +177,44 @@ public final class Restore implements Closeable {
     public RestorePlan plan() throws CommandFailed, IOException {
         data.requireOwner();
         Observation seen = group.observe();
-        Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
-        Optional<Instant> placedAt = data.sincePlaced(ports.machine()).map(seen.now()::minus);
-        boolean goesBack = data.restoresThePast();
-        Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, placedAt, seen));
-        Optional<ClusterId> underWay =
-                placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, goesBack, seen)));
-        if (underWay.isPresent() && (namesTaggedData(seen) || isSameRequest())) {
-            gate.beforeResuming(seen);
-            return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
-        }
-        GroupWatch.refuse(Restoring.mayBegin(seen, request.replace()));
-        gate.beforeBeginning(seen);
-        requireSameTimes();
-        return planner.plan(seen);
-    }
+Supplier<Duration> waited = ports.machine().stopwatch();
+Traces disk = data.traces(seen, ports.machine());
+NextStep step = course.first(disk, seen, Duration.ZERO);
+if (step instanceof NextStep.Wait wait) {
+ports.operator().warn("A restore was interrupted on this node. Waiting for " + wait.what());
+}
+while (step instanceof NextStep.Wait) {
+ports.machine().sleep(GroupWatch.PAUSE);
+seen = group.observe();
+disk = data.traces(seen, ports.machine());
+step = course.first(disk, seen, waited.get());
+}
+if (step instanceof NextStep.Refuse refuse) {
+throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+}
+if (step instanceof NextStep.Begin) {
+gate.beforeBeginning(seen);
+return planner.plan(seen);
+}
+gate.beforeResuming(seen);
+return step instanceof NextStep.Cancel cancel ? new RestorePlan.Cancel(cancel, disk, seen) : new RestorePlan.Finish((NextStep.Resume) step, disk, seen);
+}
 
-    /** What the gate says about the data that a new plan would choose. It fetches no snapshot. */
+/** What the gate says about the data that a new plan would choose. It fetches no snapshot. */
     public Optional<Recovery> foresee() throws CommandFailed, IOException {
         data.requireOwner();
         return planner.choose(group.requireMayBegin()).recovery();
-    }
-
-    /** A relative time has moved since a run that cannot be finished. Only the operator knows which of the two is meant. */
-    private void requireSameTimes() throws CommandFailed, IOException {
-        Optional<String> begun =
-                data.begun().filter(it -> !it.equals(request.call().data()));
-        if (begun.isPresent() && data.wasTypedAs(request.typed())) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    "the same command was interrupted on this node. It meant " + begun.get() + " then, and means "
-                            + request.call().data() + " now. Nothing was changed",
-                    Fix.of(
-                            "give the exact time. To restore what it meant then, run",
-                            request.call().withTimesOf(begun.get())));
-        }
     }
 
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
     public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
         plan.lines().forEach(ports.operator()::say);
         try {
-            return plan instanceof RestorePlan.Finish interrupted
+if (plan instanceof RestorePlan.Cancel cancel) {
+lockUnchanged(cancel.disk(), cancel.seen());
+throw fencing.cancel(cancel.step());
+}
+return plan instanceof RestorePlan.Finish interrupted
                     ? resume(interrupted)
                     : begin((RestorePlan.Begin) plan);
         } finally {
@@ -228,27 +229,37 @@ public final class Restore implements Closeable {
     }
 
     private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
-        if (plan.placed()) {
-            finish(plan.cluster());
-        } else {
-            takeLock();
-            if (!data.prepared().equals(Optional.of(plan.cluster()))) {
-                throw new CommandFailed(
-                        ExitCode.REFUSED,
-                        "another run on this node has ended that restore meanwhile. This run has changed nothing",
-                        Fix.of("see whether the cluster serves", OwnCommand.STATUS));
-            }
-            Observation seen = group.observe();
-            if (seen.dataDirectory().holdsData()) {
-                saveReplaced(group.requireMayBegin());
-            }
-            fencing.resume(seen);
-            place(plan.cluster(), plan.self());
-        }
-        return plan.cluster();
-    }
+        RestoreRecord record = plan.step().record();
+InstanceId self = plan.seen().self().id();
+if (plan.step().placed()) {
+DataDirectory placed = plan.seen().dataDirectory();
+if (!placed.holdsData() || !placed.writtenOn().equals(Optional.of(self))) {
+lockUnchanged(plan.disk(), plan.seen());
+data.completePlacing(self);
+}
+finish(record.cluster(), Optional.empty());
+} else {
+lockUnchanged(plan.disk(), plan.seen());
+if (group.observe().dataDirectory().holdsData()) {
+saveReplaced(group.requireMayBegin());
+}
+place(record, Claim.in(plan.seen()), self);
+}
+return record.cluster();
+}
 
-    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
+/** Takes the lock, and fails if another run has gone on with the restore since the plan. */
+private void lockUnchanged(Traces planned, Observation seen) throws CommandFailed, IOException {
+takeLock();
+Traces now = data.traces(seen, ports.machine());
+if (!now.record().equals(planned.record()) || !now.prepared().equals(planned.prepared())) {
+throw new CommandFailed(ExitCode.REFUSED,
+"another run on this node has ended that restore meanwhile, or has gone on with it. This run has changed nothing",
+Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+}
+}
+
+private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
         if (!request.confirmed()
                 && !ports.operator()
                         .confirm("Replace the data of group "
@@ -264,41 +275,6 @@ public final class Restore implements Closeable {
         return restore(plan);
     }
 
-    /** Whether this is the command that {@code status} advises for the restore in the tag. With {@code --replace}, it makes a new plan. */
-    private boolean namesTaggedData(Observation seen) {
-        return seen.tag()
-                .flatMap(ClusterTag::restore)
-                .flatMap(ClusterTag.PendingRestore::wanted)
-                .flatMap(WantedData::revision)
-                .map(it -> RestoreCall.of(RestoreCall.LATEST).at(Moment.atRevision(it.number(), it.cluster())))
-                .filter(request.call().acceptingLoss(false)::equals)
-                .isPresent();
-    }
-
-    /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
-    private boolean isSameRequest() throws CommandFailed, IOException {
-        Optional<String> begun = data.begun();
-        boolean same = begun.equals(Optional.of(request.call().data())) || data.wasTypedAs(request.typed());
-        if (begun.isEmpty()
-                || (same && !data.isNewerThanRestore(Path.of(request.call().source())))) {
-            return true;
-        }
-        if (!request.replace() && same) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    request.call().source()
-                            + " has changed since its restore was interrupted. Add --replace to restore its new content");
-        }
-        if (!request.replace()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    "a restore of " + begun.get()
-                            + " was interrupted on this node. Run that command again to finish it,"
-                            + " or add --replace to restore " + request.call().data() + " instead");
-        }
-        return false;
-    }
-
     private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
         Observation seen = group.requireMayBegin();
         if (!request.replace() && plan.choice().mayRecover(plan.data(), seen)) {
@@ -309,9 +285,7 @@ public final class Restore implements Closeable {
             ports.aws().writeTag(present.get(), seen);
         }
         saveReplaced(seen);
-        ClusterId restored = claimWith(plan, seen);
-        place(restored, seen.self());
-        return restored;
+        return claimAndPlace(plan, seen);
     }
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
@@ -326,8 +300,8 @@ public final class Restore implements Closeable {
         return seen;
     }
 
-    /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
-    private ClusterId claimWith(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
+    /** Until the group is tagged, another restore may begin, and a member may get newer data. */
+    private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
         Choice choice = plan.choice();
         List<Finding> outside = new OutsideSearch(ports, data, choice.inventory()).find(plan.data(), before);
         GroupWatch.requireUnchanged(choice.lossOutside(plan.data(), outside).map(Loss::text));
@@ -335,15 +309,16 @@ public final class Restore implements Closeable {
         GroupWatch.requireUnchanged(choice.overtaking(plan.data(), () -> NodeData.running(ports, seen))
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
-        Optional<Recovery> recovery = gate.admit(choice, plan.data(), seen);
-        // The data and its notes stay if the tag fails, because AWS may have applied it.
-        ClusterId restored = data.begin(plan, request);
-        ports.operator().say("The data is restored as cluster " + restored + ", and not in place yet");
-        fencing.begin(restored, plan, recovery, seen);
-        return restored;
-    }
+        Claim claim = new Claim(choice.limit(plan.data()), choice.wanted(plan.data()), gate.admit(choice, plan.data(), seen));
+// The data and its record stay if the tag fails, because AWS may have applied it.
+RestoreRecord record = data.begin(plan, course);
+ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
+fencing.claim(record, claim, seen);
+place(record, claim, seen.self().id());
+return record.cluster();
+}
 
-    /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
+/** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
     private void saveReplaced(Observation seen) throws CommandFailed, IOException {
         Optional<Address> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
@@ -356,26 +331,25 @@ public final class Restore implements Closeable {
         }
     }
 
-    private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
-        data.setOldAside(ports.machine().now())
-                .ifPresent(path -> ports.operator().say("The data that was on this node is kept in " + path));
-        fencing.await(restored, self);
-        gate.beforePlacing(restored, fencing.recovery());
-        data.putInPlace(self.id(), ports.machine().boot());
-        ports.operator().say("The restored data is in place; etcd starts with it now");
-        // From here on etcd's unit may start it.
-        ports.machine().unlock();
-        finish(restored);
-    }
+    private void place(RestoreRecord claimed, Claim claim, InstanceId self) throws CommandFailed, IOException {
+RestoreRecord record = data.setOldAside(claimed, ports);
+fencing.await(record, claim);
+gate.beforePlacing(record.cluster(), claim.recovery());
+data.putInPlace(record, self, ports.machine());
+ports.operator().say("The restored data is in place; etcd starts with it now");
+finish(record.cluster(), claim.recovery());
+}
 
-    private void takeLock() throws CommandFailed {
-        Supplier<Duration> waited = ports.machine().stopwatch();
+private void takeLock() throws CommandFailed, IOException {
+Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
             group.pause(waited.get(), Problem.of(Describe.LOCKED_OUT));
         }
     }
 
-    private void finish(ClusterId restored) throws CommandFailed, IOException {
+    private void finish(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
+// From here on etcd's unit may start it.
+ports.machine().unlock();
         Supplier<Duration> waited = ports.machine().stopwatch();
         boolean reminded = false;
         Observation seen = group.observe();
@@ -399,11 +373,11 @@ public final class Restore implements Closeable {
             seen = group.observe();
         }
         endOldAlarms(restored, seen);
-        fencing.complete(restored, seen);
+        fencing.complete(restored, recovery, seen);
         new SafetySnapshots(ports, seen).saveFirst();
         ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         // Until now, the same command would finish this restore, and not go back in time once more.
-        data.cleanUp();
+        data.cleanUp(restored);
     }
 
     private void endOldAlarms(ClusterId restored, Observation seen) {

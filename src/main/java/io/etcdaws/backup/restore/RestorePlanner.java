@@ -44,7 +44,7 @@ record RestorePlanner(
                 seen,
                 request.call(),
                 !request.confirmed(),
-                data.wentBack(request.call().data()));
+                data.traces(seen, ports.machine()).record().filter(it -> it.wentBackFor(request.call())).isPresent());
         NodeData nodes = new NodeData(ports, tool, data, workspace, seen);
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
         boolean isElsewhere = request.location().isPresent();

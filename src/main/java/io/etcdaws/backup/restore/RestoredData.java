@@ -1,5 +1,15 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.rules.course.Claim;
+import io.etcdaws.backup.rules.course.Course;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.model.Observation;
+import io.etcdaws.backup.rules.course.RequestedData;
+import io.etcdaws.backup.rules.course.RestoreRecord;
+import java.util.stream.Stream;
+import io.etcdaws.backup.rules.course.Traces;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Choice;
@@ -34,13 +44,6 @@ final class RestoredData {
     /** Not directly below the data directory: there a member's directory would count as etcd's. */
     private static final String WORK = "restoring";
 
-    private static final String REQUEST = "request";
-    private static final String GOES_BACK = "goes-back";
-    private static final String TYPED = "typed";
-    private static final String KEPT = "kept";
-    private static final String BOOT = "boot";
-    private static final String LOST_AT = "lost-at";
-
     /** The database in a member's directory. */
     private static final Path DATABASE = Path.of("snap", "db");
 
@@ -49,12 +52,16 @@ final class RestoredData {
 
     private final Path directory;
     private final ReplaceableData etcdData;
+private final RecordFile recordFile;
+private final OldNotes oldNotes;
 
     private boolean created;
 
     RestoredData(Path directory, ReplaceableData etcdData) {
         this.directory = directory.toAbsolutePath().normalize();
         this.etcdData = etcdData;
+this.recordFile = new RecordFile(this.directory.resolve(WORK));
+this.oldNotes = new OldNotes(this.directory.resolve(WORK));
     }
 
     Workspace workspace() {
@@ -64,7 +71,7 @@ final class RestoredData {
     /** Creates the directory if necessary, as etcd does. Fails if this user's files would not be etcd's. */
     void requireOwner() throws CommandFailed, IOException {
         created = !Files.exists(directory);
-        Files.createDirectories(directory, OWNER_ONLY);
+        DurableFiles.createDirectories(directory, OWNER_ONLY);
         String owner = Files.getOwner(directory).getName();
         String user = System.getProperty("user.name");
         if (!owner.equals(user)) {
@@ -75,88 +82,69 @@ final class RestoredData {
         }
     }
 
-    private Path workFile(String name) throws IOException {
-        return Files.createDirectories(directory.resolve(WORK)).resolve(name);
-    }
+    private Path preparedDirectory() {
+return directory.resolve(WORK).resolve("data");
+}
 
-    /** Deletes the directory if this run has created it and put nothing into it. */
+/** Deletes the directory if this run has created it and put nothing into it. */
     void deleteIfUnused() throws IOException {
         try {
             if (created) {
-                Files.delete(directory);
+                DurableFiles.delete(directory);
             }
         } catch (DirectoryNotEmptyException e) {
             // It has the restored data.
         }
     }
 
-    /**
-     * Takes over a prepared data directory, so that a later run can finish the restore.
-     *
-     * @return the new cluster's id
-     */
-    ClusterId begin(RestorePlan.Begin plan, Restore.Request request) throws IOException {
-        Choice choice = plan.choice();
-        RestoreCall call = request.call();
-        boolean goesBack = choice.intent().terms().goesBack();
-        Path target = workFile("data");
-        ScratchDirectory.deleteTree(target);
-        Files.move(plan.directory(), target, StandardCopyOption.ATOMIC_MOVE);
-        Files.writeString(workFile(REQUEST), call.data());
-        Files.writeString(workFile(TYPED), request.typed());
-        Files.deleteIfExists(workFile(KEPT));
-        Files.writeString(
-                workFile(LOST_AT),
-                choice.ownLimit(plan.data()).map(RevisionLimit::toString).orElse(""));
-        Files.writeString(workFile(GOES_BACK), goesBack || !call.until().isLatest() ? call.data() : "");
-        return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
-    }
+    Traces traces(Observation seen, RestorePorts.Machine machine) throws IOException {
+Optional<ClusterId> prepared = clusterIn(preparedDirectory());
+Optional<ClusterId> present = seen.dataDirectory().cluster().or(() -> clusterIn(directory));
+try {
+Optional<RestoreRecord> record = recordFile.read();
+// After a rollback, an earlier version may have prepared other data beside the record.
+if (record.filter(it -> prepared.stream().allMatch(it.cluster()::equals)).isEmpty()) {
+record = oldNotes.read(prepared, present);
+}
+Optional<Duration> sincePlaced = record.flatMap(it -> it.stage() instanceof RestoreRecord.Placing placing ? Optional.of(placing.age(machine.now(), machine.boot())) : Optional.empty());
+return new Traces(record, false, prepared, present, sincePlaced);
+} catch (RecordFile.Damaged e) {
+return new Traces(Optional.empty(), true, prepared, present, Optional.empty());
+}
+}
 
-    /** Whether an earlier run with this request began to go back in time. */
-    boolean wentBack(String request) throws IOException {
-        return note(GOES_BACK).filter(request::equals).isPresent();
-    }
+/** The restore itself writes etcd's files, so their times say nothing. */
+RequestedData requested(Restore.Request request) throws IOException {
+Path file = Path.of(request.call().source());
+boolean isGivenFile = Files.isRegularFile(file) && !file.toAbsolutePath().normalize().startsWith(directory);
+return new RequestedData(request.call().data(), request.typed(), isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty());
+}
 
-    /** Whether the restore that has begun goes back in time. */
-    boolean restoresThePast() throws IOException {
-        return note(GOES_BACK).filter(it -> !it.isEmpty()).isPresent();
-    }
+/** Takes over a prepared data directory, so that a later run can finish the restore. No record ever stands beside other data. */
+RestoreRecord begin(RestorePlan.Begin plan, Course course) throws IOException {
+RestoreRecord record = new RestoreRecord(
+clusterIn(plan.directory()).orElseThrow(() -> new IOException("the restored data in " + plan.directory() + " has no cluster id")),
+Optional.of(course.request()),
+plan.choice().intent().terms().goesBack() || !course.call().until().isLatest(),
+plan.choice().ownLimit(plan.data()),
+Optional.empty(),
+new RestoreRecord.Claiming());
+discardPrepared();
+store(record);
+DurableFiles.keep(plan.directory(), preparedDirectory());
+return record;
+}
 
-    /** See {@link Choice#ownLimit}. It applies only to this node, so the tag does not have it. */
-    Optional<RevisionLimit> ownLimit() throws IOException {
-        return note(LOST_AT).flatMap(RevisionLimit::parse);
-    }
+void store(RestoreRecord record) throws IOException {
+recordFile.write(record);
+oldNotes.delete();
+}
 
-    boolean wasTypedAs(String typed) throws IOException {
-        return note(TYPED).filter(typed::equals).isPresent();
-    }
+private Optional<ClusterId> clusterIn(Path dataDirectory) {
+return clusterOf(dataDirectory.resolve("member").resolve(DATABASE));
+}
 
-    /** The request that is being restored, if a restore has begun. */
-    Optional<String> begun() throws IOException {
-        return note(REQUEST);
-    }
-
-    /** Whether a file was written after the restore that is under way began. The restore itself writes etcd's files. */
-    boolean isNewerThanRestore(Path file) throws IOException {
-        return Files.isRegularFile(file)
-                && !file.toAbsolutePath().normalize().startsWith(directory)
-                && Files.getLastModifiedTime(file)
-                                .compareTo(Files.getLastModifiedTime(
-                                        directory.resolve(WORK).resolve(REQUEST)))
-                        > 0;
-    }
-
-    private Optional<String> note(String name) throws IOException {
-        Path note = directory.resolve(WORK).resolve(name);
-        return Files.exists(note) ? Optional.of(LimitedFile.readText(note, 64 * LimitedFile.KIB)) : Optional.empty();
-    }
-
-    /** The cluster of the data that is prepared, and not in place yet. */
-    Optional<ClusterId> prepared() {
-        return clusterOf(directory.resolve(WORK).resolve("data/member").resolve(DATABASE));
-    }
-
-    Optional<ClusterId> clusterOf(Path database) {
+Optional<ClusterId> clusterOf(Path database) {
         return new OldDatabases(directory).clusterOf(database);
     }
 
@@ -179,73 +167,83 @@ final class RestoredData {
         return etcdData.isInUse();
     }
 
-    /**
-     * Stops etcd and sets its data aside.
-     *
-     * @return where it is kept now; empty if there was none
-     */
-    Optional<Path> setOldAside(Instant now) throws IOException {
-        if (!Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.empty();
-        }
-        if (!etcdData.endEtcd()) {
-            throw new IOException(
-                    "cannot find the process of etcd; stop etcd on this node, then run the command again");
-        }
-        Path kept = etcdData.setAside(now);
-        Files.writeString(workFile(KEPT), String.valueOf(kept.getFileName()));
-        return Optional.of(kept);
-    }
+    /** Stops etcd, and sets its data aside, if there is any. Returns the record, which then names that data. */
+RestoreRecord setOldAside(RestoreRecord record, RestorePorts ports) throws IOException {
+if (!etcdData.exists()) {
+return record;
+}
+if (!etcdData.endEtcd()) {
+throw new IOException("cannot find the process of etcd; stop etcd on this node, then run the command again");
+}
+// If only a separate log is left, an interrupted run has renamed the rest.
+boolean isRenamed = !Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS);
+Path kept = (isRenamed ? kept(record) : Optional.<Path>empty()).orElseGet(() -> etcdData.placeForOld(ports.machine().now()));
+RestoreRecord keeping = record.keeping(String.valueOf(kept.getFileName()));
+store(keeping);
+etcdData.setAside(kept);
+ports.operator().say("The data that was on this node is kept in " + kept);
+return keeping;
+}
 
-    /** The data that this restore has set aside, also in an earlier run. */
-    private Optional<Path> kept() throws IOException {
-        return note(KEPT).filter(name -> name.startsWith("member.old-")).map(directory::resolve);
-    }
+private Optional<Path> kept(RestoreRecord record) {
+return record.kept().map(directory::resolve).filter(Files::exists);
+}
 
-    /** Whether that data is newer than a limit. etcd may have taken writes until it was stopped. */
-    boolean keptExceeds(RevisionLimit limit, EtcdTool tool) throws IOException {
-        Optional<Path> database = kept().map(it -> it.resolve(DATABASE))
-                .filter(it -> clusterOf(it).equals(Optional.of(limit.cluster())));
-        try {
-            return database.isPresent()
-                    && limit.isExceededBy(tool.revision(database.get().toString(), database.get()));
-        } catch (DamagedSnapshot e) {
-            return false; // The plan has skipped it.
-        }
-    }
+/** The old data of this node, if a limit applies to it. Without its name in the record, it is the last data that was set aside. */
+Optional<DataVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
+Path database = Stream.concat(kept(record).map(it -> it.resolve(DATABASE)).stream(), oldDatabases().stream())
+.filter(Files::exists).findFirst().orElse(null);
+if (database == null) {
+return Optional.empty();
+}
+Optional<ClusterId> cluster = clusterOf(database);
+if (Course.limits(record, claim).noneMatch(it -> cluster.equals(Optional.of(it.cluster())))) {
+return Optional.empty();
+}
+try {
+return Optional.of(new DataVersion(cluster, tool.revision(database.toString(), database), Files.getLastModifiedTime(database).toInstant()));
+} catch (DamagedSnapshot e) {
+return Optional.empty(); // The plan has skipped it.
+}
+}
 
-    /** Puts the data back that this restore has set aside, if any. Its note stays as it is, because the data may be a copy. */
-    void putBack() throws IOException {
-        Optional<Path> kept = kept().filter(Files::exists);
-        if (kept.isPresent()) {
-            etcdData.adopt(kept.get());
-        }
-    }
+/** Puts the data back that this restore has set aside, if any. Its note stays as it is, because the data may be a copy. */
+void putBack(RestoreRecord record) throws IOException {
+Optional<Path> kept = kept(record);
+if (kept.isPresent()) {
+etcdData.adopt(kept.get());
+}
+etcdData.moveLogIntoPlace();
+}
 
-    void putInPlace(InstanceId self, Optional<Boot> boot) throws IOException {
-        Files.writeString(workFile(BOOT), boot.map(Boot::toString).orElse(""));
-        etcdData.adopt(workFile("data").resolve("member"));
-        etcdData.claim(self);
-    }
+void putInPlace(RestoreRecord record, InstanceId self, RestorePorts.Machine machine) throws IOException {
+store(record.at(new RestoreRecord.Placing(machine.now(), machine.boot())));
+etcdData.adopt(preparedDirectory().resolve("member"));
+completePlacing(self);
+}
 
-    /** How long ago that was done, without the steps of the wall clock; empty if {@link #cleanUp} was done since. */
-    Optional<Duration> sincePlaced(RestorePorts.Machine machine) throws IOException {
-        Path made = directory.resolve(WORK).resolve("data");
-        if (!Files.exists(made) || Files.exists(made.resolve("member"))) {
-            return Optional.empty();
-        }
-        Duration step = note(BOOT)
-                .flatMap(Boot::parse)
-                .flatMap(then -> machine.boot().map(now -> now.stepSince(then)))
-                .orElse(Duration.ZERO);
-        return Optional.of(Duration.between(Files.getLastModifiedTime(made).toInstant(), machine.now())
-                .minus(step));
-    }
+/** The steps after the rename. They can be repeated. */
+void completePlacing(InstanceId self) throws IOException {
+etcdData.moveLogIntoPlace();
+etcdData.claim(self);
+}
 
-    /** Deletes what was only made for the restore. The workspaces of other runs stay. */
-    void cleanUp() throws IOException {
-        for (String name : List.of("data", REQUEST, GOES_BACK, TYPED, KEPT, BOOT, LOST_AT)) {
-            ScratchDirectory.deleteTree(directory.resolve(WORK).resolve(name));
-        }
-    }
+/** Deletes what was only made for the restore, the record last. The workspaces of other runs stay, and so does a later restore. */
+void cleanUp(ClusterId restored) throws IOException {
+if (clusterIn(preparedDirectory()).stream().allMatch(restored::equals)) {
+discardPrepared();
+oldNotes.delete();
+recordFile.delete();
+}
+}
+
+/** In one step, because half of the data would pass for all of it. */
+private void discardPrepared() throws IOException {
+Path trash = preparedDirectory().resolveSibling("discarded");
+ScratchDirectory.deleteTree(trash);
+if (Files.exists(preparedDirectory())) {
+DurableFiles.rename(preparedDirectory(), trash);
+ScratchDirectory.deleteTree(trash);
+}
+}
 }

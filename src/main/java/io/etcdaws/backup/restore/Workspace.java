@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
@@ -26,7 +27,7 @@ final class Workspace implements Closeable {
 
     Path file(String name) throws IOException {
         if (directory.isEmpty()) {
-            directory = Optional.of(ScratchDirectory.in(Files.createDirectories(parent)));
+            directory = Optional.of(ScratchDirectory.in(DurableFiles.createDirectories(parent)));
         }
         return directory.get().path().resolve(name);
     }

@@ -100,7 +100,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         }
     }
 
-    private static void createIfMissing(Path directory) throws IOException {
+    static void createIfMissing(Path directory) throws IOException {
         if (Files.exists(directory)) {
             return;
         }

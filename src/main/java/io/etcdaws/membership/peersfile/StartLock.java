@@ -1,5 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -51,12 +52,9 @@ public final class StartLock {
         }
     }
 
-    /**
-     * Takes the lock if no other process has it. Without permission to create the file there is no lock. Then the peers file cannot be written either, which is
-     * reported later.
-     */
-    public synchronized boolean tryTake() {
-        if (held != null) {
+    /** Takes the lock if no other process has it. Fails if the file cannot be opened or locked. */
+public synchronized boolean tryTake() throws IOException {
+if (held != null) {
             return true;
         }
         if (!HELD_HERE.add(path)) {
@@ -64,14 +62,17 @@ public final class StartLock {
         }
         try {
             FileChannel channel = open();
-            if (isLocked(channel)) {
-                channel.close();
-                return false;
-            }
-            held = channel;
-            return true;
-        } catch (IOException e) {
-            return true;
+try {
+held = isLocked(channel) ? null : channel;
+return held != null;
+} finally {
+if (held == null) {
+channel.close();
+}
+}
+} catch (IOException e) {
+throw new IOException("cannot lock " + path + " (" + FileErrors.reason(e) + "). The user "
++ System.getProperty("user.name") + " must be able to create and write that file", e);
         } finally {
             if (held == null) {
                 HELD_HERE.remove(path);
@@ -81,12 +82,10 @@ public final class StartLock {
 
     private FileChannel open() throws IOException {
         Path real = Links.resolve(path);
-        try {
-            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            // The user of etcd needs it, too, even if root was first. That user may have put a link here.
-            Files.getFileAttributeView(real, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                    .setOwner(Files.getOwner(path.resolveSibling(".")));
-            allowStart(Instant.EPOCH);
+FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
+try { FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            giveToOwnerOfDirectory(real);
+allowStart(Instant.EPOCH);
             return channel;
         } catch (FileAlreadyExistsException e) {
             // A pipe would block if it were opened only for writing.
@@ -94,7 +93,16 @@ public final class StartLock {
         }
     }
 
-    private static boolean isLocked(FileChannel channel) throws IOException {
+    /** The user of etcd needs the file, too, even if root was first. That user may have put a link here. */
+private void giveToOwnerOfDirectory(Path file) {
+try {
+Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS).setOwner(Files.getOwner(path.resolveSibling(".")));
+} catch (IOException e) {
+// Only root may give a file away. The lock works all the same.
+}
+}
+
+private static boolean isLocked(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
             return lock == null;

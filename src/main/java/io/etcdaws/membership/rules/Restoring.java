@@ -59,9 +59,6 @@ public final class Restoring {
     /** During this time, a cluster without quorum may only be starting, or electing a leader. */
     public static final Duration RECOVERY = Duration.ofSeconds(15);
 
-    /** Time for an operator to log in again, and to repeat a command that was interrupted. */
-    private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
-
     /** An etcd that starts or stops during the probe looks the same as one that this node cannot read. */
     private static final String FIX_OF_UNREADABLE =
             "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX;
@@ -396,29 +393,13 @@ public final class Restoring {
     }
 
     /** Whether the group's tag says that this node restores that cluster. */
-    private static boolean isUnderWayHere(ClusterId restored, Observation observation) {
+    public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
                 .tag()
                 .filter(tag -> tag.names(restored))
                 .flatMap(ClusterTag::restore)
                 .filter(restore -> observation.isSelf(restore.on()))
                 .isPresent();
-    }
-
-    /**
-     * Whether an interrupted run has put that data in place, and the same command now finishes that run. Another node may have completed
-     * the group's tag since. Once the cluster has served for a while, the command means a new restore.
-     *
-     * @param placedAt when prepared data was moved, if this node's disk shows that
-     */
-    public static boolean isPlaced(ClusterId own, Optional<Instant> placedAt, Observation observation) {
-        if (!servesHere(own, observation) || placedAt.isEmpty()) {
-            // Data that was damaged after it was put in place must be restored again.
-            return isUnderWayHere(own, observation)
-                    && observation.dataDirectory().flaw().isEmpty();
-        }
-        return observation.tag().filter(tag -> tag.names(own)).isPresent()
-                && !observation.hasPassed(TIME_TO_FINISH, placedAt.get());
     }
 
     /** The tag that lets the old cluster start again; empty unless this node restores that cluster. */
@@ -444,23 +425,11 @@ public final class Restoring {
     }
 
     /**
-     * Whether an interrupted restore may continue with the data that it has prepared. If the old data is still in place, its cluster may
-     * have accepted writes since then, so the restore begins again with all checks.
-     *
-     * @param goesBack whether it restores an earlier moment. Later writes do not matter then, and a new plan could choose another moment
-     */
-    public static boolean mayResume(ClusterId prepared, boolean goesBack, Observation observation) {
-        return isUnderWayHere(prepared, observation)
-                && (goesBack || !observation.dataDirectory().holdsData());
-    }
-
-    /**
      * Whether the restored cluster may start.
      *
      * @param instances those that prevent it
-     * @param before the group's tag without the restore, if the restore is cancelled
      */
-    public record Start(Kind kind, List<String> instances, Optional<ClusterTag> before) {
+    public record Start(Kind kind, List<String> instances) {
         private static final int CONFIRMED = 10;
 
         public enum Kind {
@@ -478,10 +447,6 @@ public final class Restoring {
             UNTAGGED,
             /** Another node restores, too, and tagged the group later. */
             OVERTAKEN
-        }
-
-        private Start(Kind kind, List<String> instances) {
-            this(kind, instances, Optional.empty());
         }
 
         /** Whether it may start after so many equal answers in a row, a second apart. One answer may lack instances. */
@@ -513,7 +478,7 @@ public final class Restoring {
         }
         Optional<ClusterTag> before = cancelled(tag.get(), findOld(tag.get(), observation));
         if (before.isPresent() && !restore.get().replace()) {
-            return new Start(Start.Kind.CANCELLED, List.of(), before);
+            return new Start(Start.Kind.CANCELLED, List.of());
         }
         Optional<InstanceId> newer = newerDataOn(tag.get(), observation);
         if (newer.isPresent()) {
@@ -531,11 +496,6 @@ public final class Restoring {
                 ? Start.Kind.ALLOWED
                 : Start.Kind.ALLOWED_IF_CONFIRMED;
         return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
-    }
-
-    /** Whether a restore with this record tags the group again if another one has overtaken it: an operator's restore goes first. */
-    public static boolean goesFirst(Optional<Recovery> own, Observation observation) {
-        return own.isEmpty() && observation.tag().flatMap(ClusterTag::recovery).isPresent();
     }
 
     /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the tag. */

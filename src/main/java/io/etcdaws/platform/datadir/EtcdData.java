@@ -272,39 +272,56 @@ public final class EtcdData implements ReplaceableData {
     }
 
     @Override
-    public Path setAside(Instant now) throws IOException {
+public boolean exists() throws IOException {
+return Files.exists(member, LinkOption.NOFOLLOW_LINKS) || !WriteAheadLog.in(log).isEmpty();
+}
+
+@Override
+public Path placeForOld(Instant now) {
+return path.resolve(MEMBER + ".old-" + DATED.format(now));
+}
+
+/** Returns the new path. */
+public Path setAside(Instant now) throws IOException {
+Path kept = placeForOld(now);
+setAside(kept);
+return kept;
+}
+
+@Override
+public void setAside(Path kept) throws IOException {
         if (isInUse()) {
             throw new IOException("etcd is using it. Stop etcd first");
         }
-        Path kept = path.resolve(MEMBER + ".old-" + DATED.format(now));
         // etcd empties a separate log directory when it starts without data, so the log goes with the data.
         boolean separate = hasSeparateLog() && !WriteAheadLog.in(log).isEmpty();
-        if (separate) {
-            LogFiles.copy(log, DurableFiles.createDirectories(member).resolve(WAL));
-        }
-        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
+        boolean hasMember = Files.exists(member, LinkOption.NOFOLLOW_LINKS);
+if (separate) {
+LogFiles.copy(log, (hasMember ? member : kept).resolve(WAL));
+}
+if (hasMember) {
             DurableFiles.rename(member, kept);
         }
         if (separate) {
-            LogFiles.delete(log);
-        }
-        return kept;
+            LogFiles.delete(log); }
     }
 
     @Override
     public void adopt(Path prepared) throws IOException {
-        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(member + " exists; an etcd has started meanwhile");
-        }
-        DurableFiles.rename(prepared, member);
-        // Until its log is there, too, etcd-aws refuses to start the data.
-        if (hasSeparateLog()) {
-            LogFiles.copy(member.resolve(WAL), log);
-            LogFiles.delete(member.resolve(WAL));
-        }
-    }
+        if (exists()) {
+throw new IOException(member + " or its log exists; an etcd has started meanwhile");
+}
+DurableFiles.rename(prepared, member);
+}
 
-    private boolean hasSeparateLog() {
+@Override
+public void moveLogIntoPlace() throws IOException {
+if (hasSeparateLog()) {
+LogFiles.move(member.resolve(WAL), log);
+}
+}
+
+private boolean hasSeparateLog() {
         return !log.startsWith(member);
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.datadir;
 
+import java.nio.file.Files;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,16 +11,31 @@ import java.util.List;
 final class LogFiles {
     private LogFiles() {}
 
-    /** Copies the newest file first, because etcd would take the older ones alone for a whole log. Continues an interrupted run. */
     static void copy(Path from, Path to) throws IOException {
-        DurableFiles.createDirectories(
-                to, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        for (Path file : WriteAheadLog.in(from).files()) {
-            DurableFiles.copy(file, to.resolve(file.getFileName()));
-        }
-    }
+for (Path file : WriteAheadLog.in(from).files()) {
+copyInto(to, file);
+}
+}
 
-    /** Deletes only the log's own files, the newest last, because it tells whose data this was. */
+/**
+     * The newest file arrives first, because etcd would take the older ones alone for a whole log. A file that an interrupted run has
+     * brought stays as it is, because etcd may have written to it.
+     */
+static void move(Path from, Path to) throws IOException {
+for (Path file : WriteAheadLog.in(from).files()) {
+if (!Files.exists(to.resolve(file.getFileName()))) {
+copyInto(to, file);
+}
+}
+delete(from);
+}
+
+private static void copyInto(Path directory, Path file) throws IOException {
+DurableFiles.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+DurableFiles.copy(file, directory.resolve(file.getFileName()));
+}
+
+/** Deletes only the log's own files, the newest last, because it tells whose data this was. */
     static void delete(Path directory) throws IOException {
         List<Path> files = WriteAheadLog.in(directory).files();
         for (int index = files.size() - 1; index >= 0; index--) {

@@ -1,5 +1,9 @@
 package io.etcdaws.backup.restore;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.etcdaws.backup.rules.course.RestoreRecord;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,51 +22,65 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the notes of restores that 75dae59c had begun, so that this version can finish or cancel them. */
+/** Opens the notes of restores that a release had begun, so that this version can finish or cancel them. */
 class ReleasedRestoreTest {
-    private static final Path STORED = Path.of("src/test/resources/released/75dae59c/stored");
+private static final ClusterId RESTORED = new ClusterId(0xc2);
 
-    @Test
-    void recognizesTheSameRequest() throws IOException {
-        Moment until = Moment.at(Instant.parse("2026-12-31T10:07:29Z"));
-        Restore.Request request =
-                Restore.Request.unattended(RestoreCall.of("latest").at(until).acceptingLoss(true), Duration.ZERO);
-        RestoredData data = in(STORED.resolve("going-back"));
+@TempDir
+Path directory = Path.of("unset");
 
-        assertEquals(Optional.of(request.call().data()), data.begun());
-        assertTrue(data.wasTypedAs(request.typed()));
-        assertTrue(data.wentBack(request.call().data()));
-    }
+@ParameterizedTest
+@CsvSource({"75dae59c, going-back", "75dae59c, replacing", "590dd1c4, going-back", "590dd1c4, replacing"})
+void eachNoteBecomesAPartOfTheRecord(String release, String restore) throws Exception {
+Path notes = notesOf(release, restore);
 
-    @Test
-    void readsTheLimitOfALostClusterAndAnEmptyOne() throws IOException {
-        assertEquals(
-                Optional.of(new RevisionLimit(ClusterId.parseHex("3f946c3d53ba7e99"), 1798711874939004L)),
-                in(STORED.resolve("going-back")).ownLimit());
-        assertEquals(Optional.empty(), in(STORED.resolve("replacing")).ownLimit());
-    }
+RestoreRecord record = open(notes);
 
-    @Test
-    void readsTheBoot() throws IOException {
-        assertEquals(
-                Optional.of(new Boot("87d18f72-8c9b-4ec6-be75-16a958ea4e57", Instant.ofEpochMilli(1798711100202L))),
-                Boot.parse(Files.readString(STORED.resolve("going-back/restoring/boot"))));
-    }
+assertEquals(Files.readString(notes.resolve("request")), record.request().orElseThrow().exact());
+assertEquals(Files.readString(notes.resolve("typed")), record.request().orElseThrow().typed());
+assertTrue(record.goesBack());
+assertEquals(Files.readString(notes.resolve("lost-at")), record.ownLimit().map(RevisionLimit::toString).orElse(""));
+assertEquals(Files.readString(notes.resolve("kept")), record.kept().orElseThrow());
+assertEquals(Files.readString(notes.resolve("boot")), ((RestoreRecord.Placing) record.stage()).boot().orElseThrow().toString());
 
-    @Test
-    void putsBackTheDataThatWasSetAsideAndLeavesItsNote(@TempDir Path directory) throws IOException {
-        Path notes = Files.createDirectory(directory.resolve("restoring"));
-        Files.copy(STORED.resolve("going-back/restoring/kept"), notes.resolve("kept"));
-        Files.createDirectories(directory.resolve("member.old-20261231T101243Z/snap"));
-        Path origin = Files.writeString(directory.resolve("etcd-aws-instance"), "i-00000002\n");
+data().store(record);
 
-        in(directory).putBack();
+assertEquals(Optional.of(record), new RecordFile(directory.resolve("restoring")).read());
+assertEquals(Set.of("data", "record"), Set.of(directory.resolve("restoring").toFile().list()));
+}
 
-        assertTrue(Files.exists(directory.resolve("member/snap")));
-        assertEquals("i-00000002\n", Files.readString(origin));
-    }
+@Test
+void recognizesTheSameRequest() throws Exception {
+RestoreCall call = RestoreCall.of("latest").at(Moment.at(Instant.parse("2026-12-31T10:07:29Z")));
 
-    private static RestoredData in(Path directory) {
-        return new RestoredData(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
-    }
+assertTrue(open(notesOf("75dae59c", "going-back")).wentBackFor(call));
+}
+
+@Test
+void putsBackTheDataThatWasSetAsideAndLeavesItsNote() throws Exception {
+Path origin = Files.writeString(directory.resolve("etcd-aws-instance"), "i-00000002\n");
+
+data().putBack(open(notesOf("75dae59c", "going-back")));
+
+assertTrue(Files.exists(directory.resolve("member/snap")));
+assertEquals("i-00000002\n", Files.readString(origin));
+}
+
+private static Path notesOf(String release, String restore) {
+return Path.of("src/test/resources/released", release, "stored", restore, "restoring");
+}
+
+/** With the directories that git does not keep. */
+private RestoreRecord open(Path notes) throws Exception {
+Path prepared = Files.createDirectories(directory.resolve("restoring/data"));
+for (String name : notes.toFile().list()) {
+Files.copy(notes.resolve(name), prepared.resolveSibling(name));
+}
+Files.createDirectories(directory.resolve(Files.readString(notes.resolve("kept"))).resolve("snap"));
+return new OldNotes(directory.resolve("restoring")).read(Optional.empty(), Optional.of(RESTORED)).orElseThrow();
+}
+
+private RestoredData data() {
+return new RestoredData(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
+}
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import io.etcdaws.backup.restore.Records;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,9 +79,8 @@ class RestoreAdviceIT extends RestoringTest {
         other.machine().etcd().enable();
         awaitValue("new", other);
 
-        FileTime earlier = FileTime.from(Instant.now().minus(Duration.ofMinutes(11)));
-        Files.setLastModifiedTime(other.dataDirectory().resolve("restoring/data"), earlier);
-        assertEnds(7, "nothing needs to be restored", restore(other, "latest"));
+        Records.age(other.dataDirectory(), Duration.ofMinutes(11));
+assertEnds(7, "nothing needs to be restored", restore(other, "latest"));
     }
 
     @Test

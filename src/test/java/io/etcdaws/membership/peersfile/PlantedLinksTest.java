@@ -45,7 +45,11 @@ class PlantedLinksTest {
 
     private static void lock(Path peersFile) {
         StartLock lock = new StartLock(peersFile);
-        lock.tryTake();
+        try {
+lock.tryTake();
+} catch (IOException refused) {
+// The callers check what it has touched.
+}
         lock.allowStart(Instant.now());
         lock.release();
     }

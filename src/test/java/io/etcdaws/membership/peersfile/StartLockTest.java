@@ -1,5 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
+import java.io.IOException;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +16,7 @@ final class StartLockTest {
     Path directory;
 
     @Test
-    void onlyOneCopyOfTheProgramHasIt() {
+    void onlyOneCopyOfTheProgramHasIt() throws IOException {
         StartLock one = lock();
         StartLock other = lock();
 
@@ -40,7 +42,7 @@ final class StartLockTest {
     }
 
     @Test
-    void remembersWhenEtcdWasAllowedToStart() {
+    void remembersWhenEtcdWasAllowedToStart() throws IOException {
         Instant now = Instant.parse("2026-01-01T12:00:00Z");
         StartLock lock = lock();
 
@@ -67,7 +69,16 @@ final class StartLockTest {
         lock.release();
     }
 
-    private StartLock lock() {
+    @Test
+void failsIfItsFileCannotBeOpened() throws IOException {
+Files.createDirectory(directory.resolve("etcd-peers.lock"));
+
+IOException failure = assertThrows(IOException.class, lock()::tryTake);
+
+assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot lock " + directory), failure::toString);
+}
+
+private StartLock lock() {
         return new StartLock(directory.resolve("etcd-peers"));
     }
 }

@@ -1,5 +1,10 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.backup.rules.course.Course;
+import io.etcdaws.backup.rules.course.NextStep;
+import io.etcdaws.backup.rules.course.RequestedData;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.course.Traces;
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -92,7 +97,7 @@ class RestoringTest {
     @Test
     void givesWayToARestoreThatTaggedTheGroupLater() {
         Scene scene = scene("b").tag("restoring c3 on i-0000000b fenced i-0000000a replaces c1");
-        assertEquals(new Restoring.Start(Kind.OVERTAKEN, List.of("i-0000000b"), Optional.empty()), start(scene));
+        assertEquals(new Restoring.Start(Kind.OVERTAKEN, List.of("i-0000000b")), start(scene));
         Duration timeout = Duration.ofMinutes(1);
         assertFalse(
                 start(scene).givesWayAfter(9, timeout, timeout),
@@ -109,7 +114,7 @@ class RestoringTest {
                 .peers("b leader, c serving")
                 .tag("restoring c2 on i-0000000a replaces c1");
         assertEquals(Kind.CANCELLED, start(scene).kind());
-        assertEquals("c1", start(scene).before().orElseThrow().toString());
+        
     }
 
     // Whether a restore may begin.
@@ -242,12 +247,14 @@ class RestoringTest {
     @ParameterizedTest
     @CsvSource({"member 1 of c2, true", "member 1 of c2 damaged, false"})
     void restoredDataThatWasDamagedInItsPlaceMustBeRestoredAgain(String data, boolean placed) {
-        Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1");
+        Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
+Course course = new Course(RestoreCall.of("latest"), new RequestedData("latest", "latest", Optional.empty()), Duration.ZERO);
+Traces disk = new Traces(Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
 
-        assertEquals(placed, Restoring.isPlaced(RESTORED, Optional.of(Scene.NOW), scene.observation()));
-    }
+assertEquals(placed, course.first(disk, scene.observation(), Duration.ZERO) instanceof NextStep.Resume);
+}
 
-    @Test
+@Test
     void doesNotBeginWhileAnotherNodeRestores() {
         String tag = "restoring c2 on i-0000000b replaces c1";
         assertEquals(

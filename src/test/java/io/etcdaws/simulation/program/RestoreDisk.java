@@ -94,11 +94,24 @@ final class RestoreDisk implements ReplaceableData {
     }
 
     @Override
-    public Path setAside(Instant now) {
+    public boolean exists() {
+return Files.exists(MemberFiles.in(directory).directory());
+}
+
+@Override
+public Path placeForOld(Instant now) {
+return old(machine.setAside.size());
+}
+
+@Override
+public void moveLogIntoPlace() {}
+
+@Override
+public void setAside(Path kept) {
         step.run();
         machine.setAside.add(Objects.requireNonNull(machine.data));
         machine.data = null;
-        return old(machine.setAside.size() - 1);
+        show();
     }
 
     @Override
@@ -110,7 +123,7 @@ final class RestoreDisk implements ReplaceableData {
         int last = machine.setAside.size() - 1;
         machine.data = prepared.equals(old(last)) ? machine.setAside.remove(last) : restored(new MemberFiles(prepared));
         ScratchDirectory.deleteTree(prepared);
-        touch(prepared.resolveSibling(""));
+        
     }
 
     @Override

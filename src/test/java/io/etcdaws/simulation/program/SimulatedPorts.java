@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.program;
 
+import java.io.IOException;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedHash;
 import io.etcdaws.backup.ports.RestorePorts;
@@ -75,7 +76,7 @@ abstract class SimulatedPorts
     /** Lets a step take that long. */
     abstract void pass(long millis);
 
-    final Restore restore(Path directory, ReplaceableData data, Restore.Request request) {
+    final Restore restore(Path directory, ReplaceableData data, Restore.Request request) throws IOException {
         return new Restore(ports(), tool(), target(directory, data), request);
     }
 

@@ -80,7 +80,7 @@ public record RestoreCall(
         return exportTo.isPresent() ? "export" : "restore";
     }
 
-    /** The data that is asked for, as the notes of an interrupted restore have it. */
+    /** The data that is asked for, as the record of a restore has it. */
     public String data() {
         return source + until.asOption() + asOf.map(time -> " --as-of " + time).orElse("");
     }

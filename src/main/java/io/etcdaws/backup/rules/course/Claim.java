@@ -1,0 +1,34 @@
+package io.etcdaws.backup.rules.course;
+
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import java.util.Optional;
+import io.etcdaws.model.Recovery;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.WantedData;
+/**
+ * What a restore says about itself in the group's tag.
+ *
+ * @param limit the newest data that the nodes may give up
+ * @param recovery empty if an operator has begun the restore
+ */
+public record Claim(Optional<RevisionLimit> limit, Optional<WantedData> wanted, Optional<Recovery> recovery) {
+    /** That of an interrupted run. */
+    public static Claim in(Observation seen) {
+        Optional<ClusterTag> tag = seen.tag();
+        return new Claim(
+                tag.flatMap(ClusterTag::limit),
+                tag.flatMap(ClusterTag::restore).flatMap(ClusterTag.PendingRestore::wanted),
+                tag.flatMap(ClusterTag::recovery));
+    }
+
+    public ClusterTag tag(ClusterId restored, boolean replace, Observation seen) {
+        return Restoring.tag(restored, seen, replace).withLimit(limit).withWanted(wanted).withRecovery(recovery);
+    }
+
+    Claim withoutLimit() {
+        return new Claim(Optional.empty(), wanted, recovery);
+    }
+}

@@ -1,0 +1,259 @@
+package io.etcdaws.backup.rules.course;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.backup.rules.DataVersion;
+import java.time.Duration;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.model.Observation;
+import java.util.Optional;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.model.RevisionLimit;
+import java.util.stream.Stream;
+import io.etcdaws.backup.rules.restore.Terms;
+import io.etcdaws.model.WantedData;
+/**
+ * Decides the next step of a restore from its record, the disk and the group's tag. ARCHITECTURE.md draws the states.
+ *
+ * <p>A command continues an interrupted restore only if the record or the tag shows that both mean the same data. It begins a new one only
+ * if it cannot be the interrupted command with another meaning. Otherwise it is refused.
+ *
+ * @param timeout how long the restore waits for the other nodes
+ */
+public record Course(RestoreCall call, RequestedData request, Duration timeout) {
+    /** Time for an operator to log in again, and to repeat a command that was interrupted. */
+    private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
+
+    private static final NextStep.Wait FOR_TAG = new NextStep.Wait("AWS to show this restore in the group's tag");
+
+    /** The first step of a command that has waited so long. */
+    public NextStep first(Traces disk, Observation seen, Duration waited) {
+        return cancellation(disk, seen)
+                .or(() -> resumption(disk, seen))
+                .orElseGet(() -> mayMissTag(disk, seen, waited) ? FOR_TAG : beginning(disk, seen));
+    }
+
+    /** Once the group has moved on, the old data stays aside. */
+    private Optional<NextStep> cancellation(Traces disk, Observation seen) {
+        RestoreRecord record = disk.record().orElse(null);
+        if (record == null || !(record.stage() instanceof RestoreRecord.Cancelling stage)) {
+            return Optional.empty();
+        }
+        boolean isOldTagged = seen.tag().flatMap(tag -> stage.old().filter(tag::names)).isPresent();
+        if (!Restoring.isUnderWayHere(record.cluster(), seen) && (!isOldTagged || seen.dataDirectory().holdsData())) {
+            return Optional.empty();
+        }
+        return Optional.of(new NextStep.Cancel(record, new Problem(
+                "an earlier restore on this node was interrupted while it was being cancelled. It is cancelled now, and nothing was restored",
+                Fix.of("see whether the cluster serves", OwnCommand.STATUS))));
+    }
+
+    /** Empty if there is nothing to continue, or if the command replaces it. */
+    private Optional<NextStep> resumption(Traces disk, Observation seen) {
+        Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
+        return placed.or(() -> disk.prepared().filter(id -> Restoring.isUnderWayHere(id, seen)))
+                .map(id -> new NextStep.Resume(disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
+                // Old data that is still in place may have taken writes, which only matter for the latest data.
+                .filter(it -> it.placed() || it.record().goesBack() || !seen.dataDirectory().holdsData())
+                .flatMap(it -> knownRequest(it.record(), seen)
+                        .map(earlier -> byRecord(it, earlier, seen))
+                        .orElseGet(() -> byTag(it, seen)));
+    }
+
+    /** Another node may have completed the tag. Once the cluster has served for a while, the command means a new restore. */
+    private static boolean isPlaced(ClusterId own, Traces disk, Observation seen) {
+        if (Restoring.servesHere(own, seen) && disk.recordOf(own).isPresent() && disk.sincePlaced().isPresent()) {
+            return seen.tag().filter(tag -> tag.names(own)).isPresent() && disk.sincePlaced().get().compareTo(TIME_TO_FINISH) < 0;
+        }
+        // Data that was damaged after it was put in place must be restored again.
+        return Restoring.isUnderWayHere(own, seen) && seen.dataDirectory().flaw().isEmpty();
+    }
+
+    private RestoreRecord recordFromTag(ClusterId cluster) {
+        return new RestoreRecord(
+                cluster, Optional.empty(), !call.until().isLatest(), Optional.empty(), Optional.empty(), new RestoreRecord.Claiming());
+    }
+
+    /** Earlier versions can lose the note that {@code latest} went back in time, and keep the others. The tag shows that. */
+    private static Optional<RequestedData> knownRequest(RestoreRecord record, Observation seen) {
+        boolean wantsRevision = Restoring.isUnderWayHere(record.cluster(), seen)
+                && Claim.in(seen).wanted().flatMap(WantedData::revision).isPresent();
+        return record.request().filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCall.LATEST));
+    }
+
+    /** Only {@code --replace} may restore something else. */
+    private Optional<NextStep> byRecord(NextStep.Resume resume, RequestedData earlier, Observation seen) {
+        boolean same = request.repeats(earlier);
+        if ((same && !request.hasNewerFileThan(earlier)) || (!call.replace() && namesTaggedData(seen))) {
+            return Optional.of(resume);
+        }
+        if (call.replace()) {
+            return Optional.empty();
+        }
+        return Optional.of(new NextStep.Refuse(Problem.of(same
+                ? call.source() + " has changed since its restore was interrupted. Add --replace to restore its new content"
+                : "a restore of " + earlier.exact() + " was interrupted on this node. Run that command again to finish it,"
+                        + " or add --replace to restore " + request.exact() + " instead")));
+    }
+
+    private Optional<NextStep> byTag(NextStep.Resume resume, Observation seen) {
+        if (namesTaggedData(seen)) {
+            return Optional.of(resume);
+        }
+        return call.replace() || Claim.in(seen).wanted().isEmpty() ? Optional.empty() : Optional.of(refuseWithoutRecord(seen));
+    }
+
+    private boolean namesTaggedData(Observation seen) {
+        return taggedCommand(seen).filter(it -> it.data().equals(request.exact())).isPresent();
+    }
+
+    /** The command that {@code status} advises for the restore on this node. */
+    private static Optional<RestoreCall> taggedCommand(Observation seen) {
+        return restoreHere(seen).flatMap(restore -> restore.wanted().map(wanted -> RestoreCall.of(RestoreCall.LATEST)
+                .at(wanted.revision().map(it -> Moment.atRevision(it.number(), it.cluster())).orElse(Moment.LATEST))
+                .replacing(restore.replace())));
+    }
+
+    private static Optional<ClusterTag.PendingRestore> restoreHere(Observation seen) {
+        return seen.tag().flatMap(ClusterTag::restore).filter(it -> seen.isSelf(it.on()));
+    }
+
+    /** A new plan would discard the prepared data, and could mean other data. */
+    private static boolean mayMissTag(Traces disk, Observation seen, Duration waited) {
+        return disk.prepared().isPresent()
+                && seen.tag().flatMap(ClusterTag::restore).isEmpty()
+                && waited.compareTo(Answers.TIME_TO_SEE_TAG) <= 0;
+    }
+
+    private NextStep beginning(Traces disk, Observation seen) {
+        return obstacle(seen).or(() -> otherMeaning(disk, seen)).orElseGet(NextStep.Begin::new);
+    }
+
+    private Optional<NextStep> obstacle(Observation seen) {
+        return Restoring.mayBegin(seen, call.replace()).map(it -> new NextStep.Refuse(it.problem()));
+    }
+
+    /** A relative time moves, and {@code latest --replace} goes back in time only while a cluster serves. */
+    private Optional<NextStep> otherMeaning(Traces disk, Observation seen) {
+        RequestedData earlier = disk.record().flatMap(it -> knownRequest(it, seen)).orElse(null);
+        if (earlier == null) {
+            boolean wasInterrupted = disk.damaged() || disk.record().isPresent() || restoreHere(seen).isPresent();
+            boolean mayHaveGoneBack = call.replace()
+                    && request.exact().equals(RestoreCall.LATEST)
+                    && restoreHere(seen).stream().allMatch(ClusterTag.PendingRestore::replace)
+                    && !namesTaggedData(seen);
+            return wasInterrupted && (!request.hasExactTimes() || mayHaveGoneBack) ? Optional.of(refuseWithoutRecord(seen)) : Optional.empty();
+        }
+        if (!request.repeats(earlier) || request.exact().equals(earlier.exact())) {
+            return Optional.empty();
+        }
+        return Optional.of(new NextStep.Refuse(new Problem(
+                "the same command was interrupted on this node. It meant " + earlier.exact() + " then, and means "
+                        + request.exact() + " now. Nothing was changed",
+                Fix.of("give the exact time. To restore what it meant then, run", call.withTimesOf(earlier.exact())))));
+    }
+
+    private static NextStep refuseWithoutRecord(Observation seen) {
+        return new NextStep.Refuse(new Problem(
+                "a restore was interrupted on this node, and its record is lost or damaged. This command may mean other data than that restore. Nothing was changed",
+                taggedCommand(seen)
+                        .map(it -> Fix.of("the group's tag names the data of that restore. To finish it, run", it))
+                        .orElseGet(() -> Fix.of(
+                                "name a snapshot, a revision, or an exact time such as 2026-12-17T12:00:00Z. To see them, run",
+                                OwnCommand.LIST_SNAPSHOTS))));
+    }
+
+    /**
+     * The next step after this node has tagged the group, and has set its old data aside.
+     *
+     * @param old that data, which may have taken writes until its etcd was stopped
+     */
+    public NextStep next(RestoreRecord record, Claim claim, Optional<DataVersion> old, Answers answers, Observation seen) {
+        Restoring.Start start = answers.start();
+        String instances = String.join(", ", start.instances());
+        boolean givesUp = Terms.unattended(call).giveUpUnseenWrites();
+        if (!givesUp && old.filter(it -> isNewerThanShown(it, record, claim)).isPresent()) {
+            return cancelForNewerData(seen.self().id(), record, claim);
+        }
+        if (start.isAllowedAfter(answers.count())) {
+            return new NextStep.Place();
+        }
+        return switch (start.kind()) {
+            case ALLOWED, ALLOWED_IF_CONFIRMED -> new NextStep.Wait("AWS to confirm that the group has no other instances");
+            case MUST_WAIT -> new NextStep.Wait("these nodes to set their data aside: " + instances);
+            case OVERTAKEN -> overtaken(instances, claim, answers, seen);
+            case NEWER_DATA -> givesUp ? claimAgain(claim.withoutLimit(), seen) : cancelForNewerData(new InstanceId(instances), record, claim);
+            case CANCELLED -> cancelUnlessReplacing(record, claim, seen);
+            case UNTAGGED -> answers.mayBeOld() ? FOR_TAG : cancelUnlessReplacing(record, claim, seen);
+        };
+    }
+
+    private static boolean isNewerThanShown(DataVersion old, RestoreRecord record, Claim claim) {
+        return limits(record, claim).anyMatch(limit -> old.isOf(limit.cluster()) && limit.isExceededBy(old.revision()));
+    }
+
+    /** The newest data that this node may give up, of each cluster whose data is checked. */
+    public static Stream<RevisionLimit> limits(RestoreRecord record, Claim claim) {
+        return Stream.concat(claim.limit().stream(), record.ownLimit().stream());
+    }
+
+    /** An operator's restore goes before an automatic one. */
+    private NextStep overtaken(String on, Claim claim, Answers answers, Observation seen) {
+        if (claim.recovery().isEmpty() && Claim.in(seen).recovery().isPresent()) {
+            return new NextStep.ClaimAgain(claim, new NextStep.Wait("the automatic recovery on " + on + " to give way"));
+        }
+        return answers.start().givesWayAfter(answers.count(), answers.waited(), timeout)
+                ? new NextStep.Refuse(Problem.of("another restore has begun on " + on
+                        + ", so this one ends. If that one was interrupted, run its command again there"))
+                : new NextStep.Wait("the group to choose between this restore and the one on " + on);
+    }
+
+    private NextStep claimAgain(Claim claim, Observation seen) {
+        return obstacle(seen).orElseGet(() -> new NextStep.ClaimAgain(claim, FOR_TAG));
+    }
+
+    private NextStep cancelUnlessReplacing(RestoreRecord record, Claim claim, Observation seen) {
+        if (call.replace()) {
+            return claimAgain(claim, seen);
+        }
+        Optional<ClusterId> serving = ClusterFinder.findApartFromAlarm(seen).serving();
+        Problem why = serving.isPresent()
+                ? Problem.of("this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
+                        + " later writes, add --replace")
+                : new Problem("this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
+                        + " but another node may have seen one. Only --replace restores over such a cluster",
+                        Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+        return cancel(record, serving.or(() -> oldCluster(record, claim)), why);
+    }
+
+    private static NextStep cancelForNewerData(InstanceId on, RestoreRecord record, Claim claim) {
+        return cancel(record, oldCluster(record, claim), new Problem(
+                "this restore was cancelled, because " + on
+                        + " has newer data than the plan showed. Its cluster may have accepted writes since then. Only --replace with "
+                        + RestoreCall.ACCEPT_LOSS + " gives up such data",
+                Fix.on(on, "restore that data, unless its cluster serves again", RestoreCall.of(RestoreCall.LATEST))));
+    }
+
+    private static Optional<ClusterId> oldCluster(RestoreRecord record, Claim claim) {
+        return limits(record, claim).findFirst().map(RevisionLimit::cluster);
+    }
+
+    private static NextStep cancel(RestoreRecord record, Optional<ClusterId> old, Problem why) {
+        return new NextStep.Cancel(record.at(new RestoreRecord.Cancelling(old)), why);
+    }
+
+    /** The tag that takes a cancelled restore back; empty unless the group's tag still names that restore. */
+    public static Optional<ClusterTag> withdrawal(RestoreRecord record, Observation seen) {
+        return record.stage() instanceof RestoreRecord.Cancelling stage
+                ? stage.old()
+                        .or(() -> Claim.in(seen).limit().map(RevisionLimit::cluster))
+                        .flatMap(old -> Restoring.withdrawn(record.cluster(), old, seen))
+                : Optional.empty();
+    }
+}

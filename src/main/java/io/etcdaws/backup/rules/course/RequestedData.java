@@ -1,0 +1,24 @@
+package io.etcdaws.backup.rules.course;
+
+import java.time.Instant;
+import java.util.Optional;
+/**
+ * The data that a command asks for, as far as is needed to recognize that command again.
+ *
+ * @param exact the source, with exact times
+ * @param typed the source with the times as the operator has typed them. "A minute ago" stays the same text
+ * @param fileWritten if the source is a file that the restore does not change itself
+ */
+public record RequestedData(String exact, String typed, Optional<Instant> fileWritten) {
+    boolean repeats(RequestedData earlier) {
+        return exact.equals(earlier.exact) || typed.equals(earlier.typed);
+    }
+
+    boolean hasNewerFileThan(RequestedData earlier) {
+        return fileWritten.isPresent() && earlier.fileWritten.stream().allMatch(fileWritten.get()::isAfter);
+    }
+
+    boolean hasExactTimes() {
+        return typed.equals(exact);
+    }
+}

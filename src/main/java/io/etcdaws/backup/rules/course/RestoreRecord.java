@@ -1,0 +1,51 @@
+package io.etcdaws.backup.rules.course;
+
+import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.RevisionLimit;
+/**
+ * What a restore on this node has set out to do. It is on the disk before each step that it names.
+ *
+ * @param cluster the new one
+ * @param request empty if the record was lost, and made again from the group's tag
+ * @param ownLimit the newest data that this node may give up. It applies only here, so the tag does not have it
+ * @param kept the name of the directory that the old data gets, or has got
+ */
+public record RestoreRecord(
+        ClusterId cluster, Optional<RequestedData> request, boolean goesBack, Optional<RevisionLimit> ownLimit, Optional<String> kept, Stage stage) {
+
+    /** The step that is being taken. */
+    public sealed interface Stage {}
+
+    /** The group is tagged, and all nodes set their data aside. */
+    public record Claiming() implements Stage {}
+
+    /** The restored data is put in place, and etcd starts with it. */
+    public record Placing(Instant at, Optional<Boot> boot) implements Stage {
+        /** The time since then, without the steps of the wall clock. */
+        public Duration age(Instant now, Optional<Boot> present) {
+            Duration step = boot.flatMap(then -> present.map(it -> it.stepSince(then))).orElse(Duration.ZERO);
+            return Duration.between(at, now).minus(step);
+        }
+    }
+
+    /** The tag gets the old cluster back, if that is known, and this node gets its old data back. */
+    public record Cancelling(Optional<ClusterId> old) implements Stage {}
+
+    public RestoreRecord at(Stage next) {
+        return new RestoreRecord(cluster, request, goesBack, ownLimit, kept, next);
+    }
+
+    public RestoreRecord keeping(String name) {
+        return new RestoreRecord(cluster, request, goesBack, ownLimit, Optional.of(name), stage);
+    }
+
+    /** Whether this restore began to go back in time for such a command. */
+    public boolean wentBackFor(RestoreCall call) {
+        return goesBack && request.filter(it -> it.exact().equals(call.data())).isPresent();
+    }
+}

@@ -1,0 +1,19 @@
+package io.etcdaws.backup.rules.course;
+
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Duration;
+import java.util.Optional;
+/**
+ * What earlier runs of a restore have left on this node's disk.
+ *
+ * @param damaged whether there is a record that cannot be read
+ * @param prepared the cluster of the restored data that is not in place yet
+ * @param present the cluster of the data that is in place, also if its log has yet to move to its own directory
+ * @param sincePlaced empty unless the record says that the data is put in place
+ */
+public record Traces(
+        Optional<RestoreRecord> record, boolean damaged, Optional<ClusterId> prepared, Optional<ClusterId> present, Optional<Duration> sincePlaced) {
+    Optional<RestoreRecord> recordOf(ClusterId cluster) {
+        return record.filter(it -> it.cluster().equals(cluster));
+    }
+}
