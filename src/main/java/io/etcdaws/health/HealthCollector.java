@@ -1,5 +1,6 @@
 package io.etcdaws.health;
 
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.backup.commands.RecordingFacts;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -81,7 +82,7 @@ public record HealthCollector(
         Observation seen = new Examiner(settings).addTo(observed, settings.policy());
         RecordingFacts recording = new RecordingFacts(
                 settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
-        return new HealthCollector(
+        HealthCollector collector = new HealthCollector(
                         purpose,
                         settings,
                         session.system(),
@@ -91,7 +92,13 @@ public record HealthCollector(
                                 ? recording::briefly
                                 : (snapshots, newest) ->
                                         recording.of(snapshots, newest.id().cluster()))
-                .collect(seen, state);
+                ;
+Progress progress = session.progress("Checking the members and the backup");
+try {
+return collector.collect(seen, state);
+} finally {
+progress.end();
+}
     }
 
     public Health collect(Observation seen, PeriodicState periodic) throws CredentialsException {

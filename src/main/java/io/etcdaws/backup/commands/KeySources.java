@@ -50,7 +50,7 @@ record KeySources(Optional<KeySpace> etcd, Optional<ClusterBackup> backup, Scrat
                 ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
                 : serving;
         Optional<ClusterBackup> backup =
-                snapshots.flatMap(all -> cluster.map(it -> new ClusterBackup(new Backup(all), it)));
+                snapshots.flatMap(all -> cluster.map(it -> new ClusterBackup(new Backup(all, session::progress), it)));
         if (etcd.isEmpty() && backup.isEmpty()) {
             throw noCluster(Describe.peers(seen));
         }

@@ -47,7 +47,7 @@ public final class UsageCommand implements Query {
             Observation seen = stored.observe();
             Scratch scratch = KeySources.scratch(session);
             Optional<DatabaseCopy> copy = DatabaseCopy.ofMember(ClusterAccess.of(session), seen, scratch);
-            Optional<Backup> backup = stored.snapshots(seen).map(Backup::new);
+            Optional<Backup> backup = stored.snapshots(seen).map(it -> new Backup(it, session::progress));
             if (copy.isPresent()) {
                 return report(copy.get(), backup, scratch, session.invocation());
             }

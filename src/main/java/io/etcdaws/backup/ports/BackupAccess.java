@@ -77,7 +77,7 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     /** The location of a cluster that serves is no copy, and its nodes report on the recording themselves. */
     private Opened opened(Snapshots snapshots, Optional<Observation> seen) {
-        Backup backup = new Backup(snapshots);
+        Backup backup = new Backup(snapshots, session::progress);
         if (seen.filter(it -> it.clusters().serves()).isEmpty()) {
             backup.absentChanges().ifPresent(session.terminal().errors()::println);
         }

@@ -45,7 +45,7 @@ record RestorePlanner(
                 request.call(),
                 !request.confirmed(),
                 data.traces(seen, ports.machine()).record().filter(it -> it.wentBackFor(request.call())).isPresent());
-        NodeData nodes = new NodeData(ports, tool, data, workspace, seen);
+        NodeData nodes = ports.operator().progress("Examining the data of the nodes").during(() -> new NodeData(ports, tool, data, workspace, seen));
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
         boolean isElsewhere = request.location().isPresent();
         Chooser origin = isElsewhere ? search.withoutGroup() : search.inGroup(nodes, terms);

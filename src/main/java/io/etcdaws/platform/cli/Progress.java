@@ -99,7 +99,7 @@ public final class Progress {
         return "[" + "#".repeat(filled) + " ".repeat(BAR_WIDTH - filled) + "] ";
     }
 
-    private synchronized void end() {
+    public synchronized void end() {
         over.complete(true);
         if (drawn) {
             output.print(CLEAR_LINE);

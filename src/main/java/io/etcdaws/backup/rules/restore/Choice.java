@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The candidates for an intent, the best first, each with what it would lose. The plan of a command, its refusal and its advice all come
+ * The candidates for an intent, the best first, and what each would lose. The plan of a command, its refusal and its advice all come
  * from this list.
  */
 public final class Choice {
@@ -25,15 +25,18 @@ public final class Choice {
 
     private final DataRanking ranking;
     private final Losses losses;
-    private final List<Ranked> ranked;
+    private final List<Candidate> ranked;
+
+/** The losses of one candidate depend on all others, so they are only worked out for this one. */
+private final Optional<Ranked> chosen;
 
     private Choice(DataRanking ranking) {
         this.ranking = ranking;
         this.losses = new Losses(ranking);
         this.ranked = ranking.all().stream()
                 .filter(ranking::isUsable)
-                .map(it -> new Ranked(it, losses.of(it)))
                 .toList();
+this.chosen = ranked.stream().filter(ranking::takes).findFirst().map(it -> new Ranked(it, losses.of(it)));
     }
 
     public static Choice of(Intent intent, Inventory inventory) {
@@ -48,13 +51,13 @@ public final class Choice {
         return ranking.inventory();
     }
 
-    public List<Ranked> ranked() {
+    List<Candidate> ranked() {
         return ranked;
     }
 
     /** The data that the command uses, unless there is a {@link #refusal}. */
     public Optional<Ranked> chosen() {
-        return ranked.stream().filter(it -> ranking.takes(it.data())).findFirst();
+        return chosen;
     }
 
     /** Why the command must not go on, and what can be run instead. */
@@ -69,12 +72,11 @@ public final class Choice {
 
     /** The data to advise. Suspect data comes last, unless the operator has asked for it. */
     public Optional<Candidate> best() {
-        List<Candidate> all = ranked.stream().map(Ranked::data).toList();
-        return all.stream()
+        return ranked.stream()
                 .filter(it -> it.kind() != Kind.SUSPECT || ranking.takes(it))
                 .filter(it -> losses.suspectIn(it).isEmpty() || intent().terms().accept(Need.CONFIRMATION))
                 .findFirst()
-                .or(() -> all.stream().findFirst());
+                .or(() -> ranked.stream().findFirst());
     }
 
     /**

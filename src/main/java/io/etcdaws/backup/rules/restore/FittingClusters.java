@@ -1,5 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Objects;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.ClusterId;
@@ -34,17 +37,14 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
                 .flatMap(it -> it.cluster().stream())
                 .distinct()
                 .toList();
-        Stream<ClusterId> reached = begun.stream()
-                .filter(cluster -> cluster.equals(begun.get(0))
-                        || known.stream().anyMatch(it -> it.isOf(cluster) && it.revision() >= revision));
-        Stream<ClusterId> unknown = inventory
-                .all(Finding.Hidden.class)
-                .filter(hidden -> known.stream().noneMatch(it -> it.isOf(hidden.cluster())))
-                .filter(hidden -> known.stream()
-                        .filter(it -> begun.stream().limit(1).anyMatch(it::isOf))
-                        .limit(1)
-                        .anyMatch(it -> hidden.mayBeLaterThan(it, inventory.tag())))
-                .map(Finding.Hidden::cluster);
+        Map<Optional<ClusterId>, DataVersion> newest = known.stream().collect(Collectors.toMap(DataVersion::cluster, it -> it, (one, other) -> one.revision() >= other.revision() ? one : other));
+Stream<ClusterId> reached = begun.stream()
+.filter(cluster -> cluster.equals(begun.get(0)) || Objects.requireNonNull(newest.get(Optional.of(cluster))).revision() >= revision);
+Optional<DataVersion> likeliest = begun.stream().findFirst().map(it -> newest.get(Optional.of(it)));
+Stream<ClusterId> unknown = inventory.all(Finding.Hidden.class)
+.filter(hidden -> !newest.containsKey(Optional.of(hidden.cluster())))
+.filter(hidden -> likeliest.filter(it -> hidden.mayBeLaterThan(it, inventory.tag())).isPresent())
+.map(Finding.Hidden::cluster);
         return Stream.concat(reached, unknown).distinct().toList();
     }
 

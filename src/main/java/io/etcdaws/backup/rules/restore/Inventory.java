@@ -1,5 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
+import java.util.stream.Collectors;
+import java.util.HashMap;
+import java.util.Map;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -11,19 +14,38 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * All that is known about the data of a group: what exists, and what could not be read.
- *
- * @param location the URL of the backup; empty if there is none
- * @param group empty for a backup that is read elsewhere
- * @param findings of equal candidates, the first is preferred
- */
-public record Inventory(Optional<String> location, Optional<Observation> group, List<Finding> findings) {
-    public Inventory {
-        findings = List.copyOf(findings);
-    }
+/** All that is known about the data of a group: what exists, and what could not be read. It may have many thousand findings. */
+public final class Inventory {
+private final Optional<String> location;
+private final Optional<Observation> group;
+private final List<Finding> findings;
+private final Map<Class<?>, List<Finding>> byKind;
 
-    public Inventory with(Finding more) {
+// By the name of the data. The first finding about it counts.
+private final Map<String, Finding.Flaw> flaws = new HashMap<>();
+private final Map<String, Finding.Continuation> continuations = new HashMap<>();
+
+/** Of equal candidates, the first is preferred. */
+public Inventory(Optional<String> location, Optional<Observation> group, List<Finding> findings) {
+this.location = location;
+this.group = group;
+this.findings = List.copyOf(findings);
+this.byKind = findings.stream().collect(Collectors.groupingBy(Object::getClass));
+all(Finding.Flaw.class).forEach(it -> flaws.putIfAbsent(it.name(), it));
+all(Finding.Continuation.class).forEach(it -> continuations.putIfAbsent(it.snapshot().name(), it));
+}
+
+/** The URL of the backup; empty if there is none. */
+public Optional<String> location() {
+return location;
+}
+
+/** Empty for a backup that is read elsewhere. */
+public Optional<Observation> group() {
+return group;
+}
+
+public Inventory with(Finding more) {
         return with(List.of(more));
     }
 
@@ -44,7 +66,7 @@ public record Inventory(Optional<String> location, Optional<Observation> group, 
     }
 
     public <T extends Finding> Stream<T> all(Class<T> kind) {
-        return findings.stream().filter(kind::isInstance).map(kind::cast);
+        return byKind.getOrDefault(kind, List.of()).stream().map(kind::cast);
     }
 
     Optional<ClusterTag> tag() {
@@ -59,17 +81,13 @@ public record Inventory(Optional<String> location, Optional<Observation> group, 
 
     /** Why some data cannot be used. */
     Optional<Finding.Flaw> flawOf(Candidate data) {
-        return all(Finding.Flaw.class)
-                .filter(it -> it.name().equals(data.name()) || it.name().equals(data.baseName()))
-                .findFirst();
-    }
+        return Optional.ofNullable(flaws.getOrDefault(data.name(), flaws.get(data.baseName())));
+}
 
     /** The changes after a snapshot, or those of a replay. */
     Optional<Finding.Continuation> continuationOf(Candidate data) {
-        return all(Finding.Continuation.class)
-                .filter(it -> it.snapshot().name().equals(data.baseName()))
-                .findFirst();
-    }
+        return Optional.ofNullable(continuations.get(data.baseName()));
+}
 
     /** The snapshot that a replay begins with; any other data is its own base. */
     Candidate baseOf(Candidate data) {
