@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param writtenOn the instance on which etcd last used this data; empty if no note says so
  * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
  * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link RevisionLimit}, or while etcd runs
+ * @param differs whether a note in the data says that it differed from that of a majority at the last verdict
  */
 public record DataDirectory(
         Content content,
@@ -22,7 +23,8 @@ public record DataDirectory(
         Optional<InstanceId> writtenOn,
         Optional<String> unreadableNote,
         Examination examination,
-        OptionalLong revision) {
+        OptionalLong revision,
+boolean differs) {
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -46,7 +48,7 @@ public record DataDirectory(
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
     public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
-        this(content, identity, writtenOn, Optional.empty(), Examination.NONE, OptionalLong.empty());
+        this(content, identity, writtenOn, Optional.empty(), Examination.NONE, OptionalLong.empty(), false);
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
@@ -54,22 +56,26 @@ public record DataDirectory(
     }
 
     public DataDirectory writtenOn(InstanceId instance) {
-        return new DataDirectory(content, identity, Optional.of(instance), Optional.empty(), examination, revision);
+        return new DataDirectory(content, identity, Optional.of(instance), Optional.empty(), examination, revision, differs);
     }
 
     public DataDirectory withUnreadableNote(String problem) {
-        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem), examination, revision);
+        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs);
     }
 
     public DataDirectory with(Examination found) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision);
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision, differs);
     }
 
     public DataDirectory atRevision(OptionalLong read) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, read);
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, read, differs);
     }
 
-    /** The proof that this data is bad. A proof about other data, which was here before, does not count. */
+    public DataDirectory differing(boolean noted) {
+return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, noted);
+}
+
+/** The proof that this data is bad. A proof about other data, which was here before, does not count. */
     public Optional<Examination.Flaw> flaw() {
         return examination.flaw().filter(flaw -> identity.equals(Optional.of(flaw.of())));
     }

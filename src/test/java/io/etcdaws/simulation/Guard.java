@@ -75,6 +75,7 @@ public enum Guard {
     LATE_CHANGES_PROVE_NO_TIME("backup.rules.FileTimes", "wasWatched", Permits.TRUE),
     A_PAUSED_RECORDER_PROVES_NO_TIME("backup.rules.FileTimes", "keptUp", Permits.TRUE),
     A_TIME_NEEDS_BOTH_CLOCKS("backup.rules.StoreTime", "agreesWith", Permits.TRUE),
+    VERDICT_STAYS_WITH_THE_DATA("backup.rules.restore.Inventory", "differs", Permits.FALSE),
     RESTORE_TAKES_THE_CHANGES("backup.rules.restore.DataRanking", "takesChanges", Permits.FALSE),
     RESTORE_REFUSES_A_MISSING_FILE("backup.rules.restore.Moment", "isBeyond", Permits.FALSE),
     UNDO_SKIPS_NO_REVISION("backup.rules.ChangeFile", "continues", Permits.TRUE),

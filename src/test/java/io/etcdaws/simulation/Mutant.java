@@ -280,11 +280,11 @@ public final class Mutant {
                         .nodes(2)
                         .with(Option.RECOVERY, Option.SNAPSHOTS)
                         .caughtBy("RecoveryLeavesNoMemberBehind");
-            case DIFFERING_DATA_IS_NOT_RECOVERED ->
+            case DIFFERING_DATA_IS_NOT_RECOVERED, VERDICT_STAYS_WITH_THE_DATA ->
                 pausedBefore(Kind.DIVERGE)
                         .then(Kind.LOSE_MAJORITY, 1, 140_000, 150_000, 2)
                         .with(Option.RECOVERY, Option.SNAPSHOTS)
-                        .caughtBy("NoDifferingDataIsRecovered");
+                        .alsoWithout(Guard.DIFFERING_DATA_IS_NOT_RECOVERED, Guard.VERDICT_STAYS_WITH_THE_DATA).caughtBy("NoDifferingDataIsRecovered");
             case RECOVERY_NEEDS_RECENT_DATA ->
                 then(Kind.BUCKET_FAILS, 0, 20_000, 21_000, 80)
                         .then(Kind.LOSE_ALL, 0, 95_000, 100_000)

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.compare.CompareJob;
@@ -15,7 +16,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Marks the snapshots of this node's member as suspect once its data is proven to differ. */
+/** Marks this node's member and its snapshots in the store once its data is proven to differ. */
 public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.State> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectJob.class);
 
@@ -78,7 +79,8 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
         snapshots
                 .markSuspect(proof.of().orElseThrow(), agreedAt)
                 .forEach(id -> log.warn("marked snapshot {} as suspect, because {}", id, Provenance.WHY_SUSPECT));
-        Instant now = parts.clock().instant();
+        new DifferenceMark(snapshots.group(), proof.of().orElseThrow()).write();
+Instant now = parts.clock().instant();
         return state -> new State(state.hasProof(), Optional.empty(), now);
     }
 }

@@ -80,8 +80,19 @@ final class Chooser {
             nodes.sources().forEach(it -> sources.put(it.candidate().name(), it));
             add(nodes.findings());
         });
-        named.forEach(it -> sources.put(it.candidate().name(), it));
-    }
+        if (places.nodes().isPresent() && backup().isPresent()) {
+readVerdicts(places.nodes().get(), backup().get().backup());
+}
+named.forEach(it -> sources.put(it.candidate().name(), it));
+}
+
+private void readVerdicts(NodeData nodes, Backup backup) throws IOException {
+try {
+add(nodes.verdictsIn(backup.files().group()));
+} catch (IOException e) {
+noteUnexamined("cannot tell which members have wrong data", e);
+}
+}
 
     private void readBackup(BackupInventory backup) throws IOException {
         try {

@@ -1,5 +1,10 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.backup.snapshot.DifferenceMark;
+import io.etcdaws.platform.datadir.DifferenceNote;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
@@ -154,6 +159,7 @@ final class NodeData {
         Path present = data.presentDatabase();
         if (running.isPresent()) {
             Candidate own = running.get();
+addVerdict(own, present);
             // Without quorum nothing changes in the file, so a copy is whole.
             sources.add(
                     own.kind() == Kind.RUNNING_MEMBER
@@ -169,7 +175,25 @@ final class NodeData {
         }
     }
 
-    /** Returns whether it can be used. */
+    private void addVerdict(Candidate candidate, Path database) {
+if (DifferenceNote.ofDatabase(database).exists()) {
+problems.add(new Finding.Differs(candidate.name()));
+}
+}
+
+/** What the store says about the data of the other nodes, whose notes this node cannot read. */
+List<Finding> verdictsIn(StoredGroup backup) throws IOException {
+List<Finding> verdicts = new ArrayList<>();
+for (Instance other : seen.otherInstances().toList()) {
+if (seen.etcdOn(other).orElse(null) instanceof PeerState.Serving member
+&& new DifferenceMark(backup, new DataDirectory.Identity(member.self(), member.cluster())).exists()) {
+verdicts.add(new Finding.Differs(other.id().value()));
+}
+}
+return verdicts;
+}
+
+/** Returns whether it can be used. */
     private boolean addDatabase(Path database, Optional<ClusterId> cluster) {
         try {
             long revision = revisionOf(database);
@@ -182,7 +206,8 @@ final class NodeData {
                         ? Candidate.ownDatabase(path, version)
                         : new Candidate(
                                 path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
-                sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
+                addVerdict(candidate, database);
+sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
             }
             return revision > 0;
         } catch (DamagedSnapshot e) {

@@ -36,7 +36,7 @@ public record Provenance(
 
     /** Of this node's member, for a snapshot that is saved even if it differs. */
     public static Provenance of(Observation seen, Agreement agreement) {
-        return seen.identity().filter(agreement::differs).isPresent() ? UNKNOWN.asSuspect() : UNKNOWN;
+        return seen.identity().filter(agreement.orNotedIn(seen)::differs).isPresent() ? UNKNOWN.asSuspect() : UNKNOWN;
     }
 
     public Provenance savedBy(MemberId saver) {

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
@@ -110,7 +111,7 @@ public final class EtcdData implements ReplaceableData {
     }
 
     private Inspection found(Content content, Optional<Identity> identity) {
-        return new Inspection(withNote(new DataDirectory(content, identity, Optional.empty())), Optional.empty());
+        return new Inspection(withNote(new DataDirectory(content, identity, Optional.empty())).differing(new DifferenceNote(member).exists()), Optional.empty());
     }
 
     private Inspection foundNothing() {
@@ -208,7 +209,18 @@ public final class EtcdData implements ReplaceableData {
         }
     }
 
-    public DataFiles files() {
+    /** Keeps the verdict of a comparison with the data, unless it is about other data, or has decided nothing. */
+public void keepVerdict(Agreement verdict) throws IOException {
+DifferenceNote note = new DifferenceNote(member);
+Identity own = WriteAheadLog.in(log).identity().orElse(null);
+if (own != null && verdict.differs(own) && !note.exists()) {
+note.write(verdict.evidence());
+} else if (own != null && verdict.about(own) == Agreement.Verdict.AGREES && note.exists()) {
+note.delete();
+}
+}
+
+public DataFiles files() {
         return new DataFiles(member, log);
     }
 

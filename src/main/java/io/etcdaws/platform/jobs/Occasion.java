@@ -30,7 +30,7 @@ public record Occasion(Observation seen, boolean fresh, Instant now, Instant wal
 
     /** The latest verdict about this node's member. */
     public Agreement agreement() {
-        return agreementIn(states);
+        return agreementIn(states).orNotedIn(seen);
     }
 
     public static Agreement agreementIn(Map<Class<?>, Object> states) {

@@ -45,7 +45,10 @@ public final class DataDisk {
     /** Which wrong values the database has; 0 if none. A member that copies the database gets the same. */
     public int wrongValues;
 
-    /** What a defragmentation would free. */
+    /** Whether the program has noted in the data that it differs from that of a majority. */
+public boolean notedAsDiffering;
+
+/** What a defragmentation would free. */
     public long unusedBytes;
 
     /** The latest term in which this member has voted or followed. */
@@ -74,7 +77,8 @@ public final class DataDisk {
         copy.applied = applied;
         copy.acknowledgedApplied = acknowledgedApplied;
         copy.wrongValues = wrongValues;
-        copy.term = term;
+        copy.notedAsDiffering = notedAsDiffering;
+copy.term = term;
         copy.last = last;
         copy.committed = committed;
         return copy;

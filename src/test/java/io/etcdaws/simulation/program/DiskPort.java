@@ -96,7 +96,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         if (disk == null || disk.movedAway) {
             return DataDirectory.EMPTY;
         }
-        DataDirectory data = DataDirectory.of(disk.self, disk.cluster);
+        DataDirectory data = DataDirectory.of(disk.self, disk.cluster).differing(disk.notedAsDiffering);
         return disk.writtenOn == null ? data : data.writtenOn(disk.writtenOn);
     }
 

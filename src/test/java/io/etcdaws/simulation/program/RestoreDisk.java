@@ -59,7 +59,7 @@ final class RestoreDisk implements ReplaceableData {
     private void show(MemberFiles files, @Nullable DataDisk data) throws IOException {
         Entry applied = data == null ? null : data.hasShortLog() ? data.applied : data.committed;
         Keys keys = applied == null ? Keys.EMPTY : applied.state().keys();
-        List<Object> state = data == null ? List.of() : List.of(data, keys, data.damaged, data.wrongValues);
+        List<Object> state = data == null ? List.of() : List.of(data, keys, data.damaged, data.wrongValues, data.notedAsDiffering);
         if (state.equals(shown.put(files.directory(), state))) {
             return;
         }
@@ -69,7 +69,10 @@ final class RestoreDisk implements ReplaceableData {
             if (data.damaged) {
                 Files.write(files.database(), new byte[512]);
             }
-            touch(files.database());
+            if (data.notedAsDiffering) {
+Files.createFile(files.directory().resolve("etcd-aws-differs"));
+}
+touch(files.database());
         }
     }
 

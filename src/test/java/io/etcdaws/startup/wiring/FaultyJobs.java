@@ -1,5 +1,6 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.membership.compare.VerdictStore;
 import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.snapshot.Drill;
@@ -54,6 +55,7 @@ public final class FaultyJobs implements AutoCloseable {
                 () -> faulty(RestoreAccess.class),
                 faulty(OwnDisk.class),
                 faulty(WitnessStore.class),
+faulty(VerdictStore.class),
                 faulty(EntryStore.class),
                 clock,
                 conditions,

@@ -86,7 +86,8 @@ public final class JobBench implements Jobs.Reports {
                 () -> restores,
                 disk,
                 witnesses,
-                entries,
+verdict -> {},
+entries,
                 clock,
                 conditions,
                 this);

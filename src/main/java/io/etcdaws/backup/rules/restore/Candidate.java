@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -131,7 +132,12 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         return kind == Kind.DATABASE && description.equals(OWN);
     }
 
-    /** Whether a replay can begin with it. */
+    /** Follows "because", for data that is suspect. */
+String whySuspect() {
+return isOnNode() ? "it was found to differ from that of the majority" : Provenance.WHY_SUSPECT;
+}
+
+/** Whether a replay can begin with it. */
     boolean isBase() {
         return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;
     }

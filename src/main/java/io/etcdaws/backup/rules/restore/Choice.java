@@ -73,7 +73,7 @@ this.chosen = ranked.stream().filter(ranking::takes).findFirst().map(it -> new R
     /** The data to advise. Suspect data comes last, unless the operator has asked for it. */
     public Optional<Candidate> best() {
         return ranked.stream()
-                .filter(it -> it.kind() != Kind.SUSPECT || ranking.takes(it))
+                .filter(it -> !inventory().isSuspect(it) || ranking.takes(it))
                 .filter(it -> losses.suspectIn(it).isEmpty() || intent().terms().accept(Need.CONFIRMATION))
                 .findFirst()
                 .or(() -> ranked.stream().findFirst());
@@ -180,7 +180,7 @@ this.chosen = ranked.stream().filter(ranking::takes).findFirst().map(it -> new R
     /** What the group's tag says about the data, so that any node can advise the same restore. Empty if only this command names it. */
     public Optional<WantedData> wanted(Candidate data) {
         if (data.kind() == Kind.GIVEN
-                || data.kind() == Kind.SUSPECT
+                || inventory().isSuspect(data)
                 || intent().terms().call().asOf().isPresent()) {
             return Optional.empty();
         }

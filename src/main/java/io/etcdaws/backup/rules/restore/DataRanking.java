@@ -156,7 +156,7 @@ return inventory.all(Finding.Hidden.class)
         return switch (data.kind()) {
             case SNAPSHOT, BEFORE_RESTORE, UNDESCRIBED -> true;
             case CHANGES -> takesChanges();
-            case DATABASE, RUNNING_MEMBER -> intent instanceof Intent.Latest;
+            case DATABASE, RUNNING_MEMBER -> intent instanceof Intent.Latest && !inventory.isSuspect(data);
             case SUSPECT, OUT_OF_REACH, GIVEN -> false;
         };
     }

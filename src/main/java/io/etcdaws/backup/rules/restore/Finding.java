@@ -20,6 +20,7 @@ public sealed interface Finding
                 Finding.Continuation,
                 Finding.Flaw,
                 Finding.OtherKeys,
+Finding.Differs,
                 Finding.Hidden,
                 Finding.Unexamined,
                 Finding.Skipped,
@@ -64,7 +65,10 @@ public sealed interface Finding
         }
     }
 
-    /** The replay of this name contradicts its recorded hash. */
+    /** The data of this name, which a node has, was found to differ from that of a majority. It is only used if it is named. */
+record Differs(String name) implements Finding {}
+
+/** The replay of this name contradicts its recorded hash. */
     record OtherKeys(String name) implements Finding {}
 
     /**

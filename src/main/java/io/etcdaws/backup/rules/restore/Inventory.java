@@ -84,7 +84,16 @@ public Inventory with(Finding more) {
         return Optional.ofNullable(flaws.getOrDefault(data.name(), flaws.get(data.baseName())));
 }
 
-    /** The changes after a snapshot, or those of a replay. */
+    /** Whether the data may have wrong values, because a majority has had other data than its member. */
+boolean isSuspect(Candidate data) {
+return data.kind() == Candidate.Kind.SUSPECT || differs(data);
+}
+
+private boolean differs(Candidate data) {
+return data.isOnNode() && all(Finding.Differs.class).anyMatch(it -> it.name().equals(data.name()));
+}
+
+/** The changes after a snapshot, or those of a replay. */
     Optional<Finding.Continuation> continuationOf(Candidate data) {
         return Optional.ofNullable(continuations.get(data.baseName()));
 }

@@ -206,8 +206,7 @@ final class Losses {
     private Stream<Loss> doubts(Candidate data) {
         List<Loss> doubts = new ArrayList<>();
         intent.until().warning().map(Loss::note).ifPresent(doubts::add);
-        if (data.kind() == Kind.SUSPECT) {
-            doubts.add(Loss.note("this snapshot is suspect, because " + Provenance.WHY_SUSPECT));
+        if (inventory.isSuspect(data)) { doubts.add(Loss.note((data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because " + data.whySuspect()));
         }
         if (inventory.baseOf(data).kind() == Kind.UNDESCRIBED) {
             doubts.add(new Loss(
@@ -228,11 +227,11 @@ final class Losses {
     private Optional<Loss> laterSuspect(Candidate data) {
         return inventory
                 .all(Candidate.class)
-                .filter(it -> it.kind() == Kind.SUSPECT && intent.until().includes(it) && ranking.isNewer(it, data))
+                .filter(it -> inventory.isSuspect(it) && intent.until().includes(it) && ranking.isNewer(it, data))
                 .max(Comparator.comparingLong(it -> it.version().revision()))
                 .map(it -> new Loss(
                         isElsewhere() ? Need.ACCEPTED_LOSS : unlessDeliberate(intent, Need.ACCEPTED_LOSS),
-                        "the later snapshot " + it + " is suspect, because " + Provenance.WHY_SUSPECT
+                        (it.isOnNode() ? it + " has later changes, but" : "the later snapshot " + it) + " is suspect, because " + it.whySuspect()
                                 + ". It is only used if you name it"));
     }
 

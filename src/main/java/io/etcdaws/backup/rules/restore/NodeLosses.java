@@ -55,6 +55,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
     private Stream<Loss> outOfReach(Candidate data) {
         return ranking.all().stream()
                 .filter(it -> wantsLatest() && it.kind() == Kind.OUT_OF_REACH && ranking.isNewer(it, data))
+.filter(it -> !ranking.inventory().isSuspect(it))
                 .limit(1)
                 .map(it -> new Loss(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
     }

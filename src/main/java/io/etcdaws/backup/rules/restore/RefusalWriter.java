@@ -78,8 +78,8 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
             if (flaw.isPresent() && ranking.takes(data)) {
                 Loss loss = losses.lossOf(flaw.get());
                 reasons.add(loss.need() == Need.USABLE_DATA ? loss : foundNone(loss.text(), loss.remedy()));
-            } else if (reasons.isEmpty() && data.kind() == Kind.SUSPECT) {
-                reasons.add(new Loss(Need.OTHER_DATA, data + " is suspect, because " + Provenance.WHY_SUSPECT));
+            } else if (reasons.isEmpty() && inventory.isSuspect(data)) {
+                reasons.add(new Loss(Need.OTHER_DATA, data + " is suspect, because " + data.whySuspect()));
             } else if (reasons.isEmpty()
                     && data.kind() == Kind.OUT_OF_REACH
                     && !(ranking.intent() instanceof Intent.AtMoment)) {

@@ -56,7 +56,7 @@ public record UsersChoice(Candidate data, List<String> warnings) {
         return choice.ranked().stream()
                 
                 .filter(it -> choice.intent() instanceof Intent.Latest && it.isOnNode() && !it.equals(chosen))
-                .filter(it -> it.isOfSameCluster(chosen))
+                .filter(it -> it.isOfSameCluster(chosen) && !choice.inventory().isSuspect(it))
                 .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == Candidate.Kind.CHANGES)
                 .toList();
     }
