@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import java.util.function.Supplier;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.changes.FetchedChanges;
@@ -45,8 +46,9 @@ final class Chooser {
      * Where the data is.
      *
      * @param otherGroup whose backup it is, unless it is that of this node's group
+     * @param faults those of the stores so far
      */
-    record Places(Optional<BackupInventory> backup, Optional<String> otherGroup, Optional<NodeData> nodes) {}
+    record Places(Optional<BackupInventory> backup, Optional<String> otherGroup, Optional<NodeData> nodes, Supplier<List<Finding.StoreFault>> faults) {}
 
     private final RestorePorts ports;
     private final Workspace workspace;
@@ -155,7 +157,7 @@ noteUnexamined("cannot tell which members have wrong data", e);
             for (Candidate snapshot : ranking.toContinue()) {
                 readChanges(snapshot, ranking);
             }
-            choice = Choice.of(intent, inventory);
+            choice = Choice.of(intent, inventory.with(places.faults().get()));
         }
         return choice;
     }

@@ -1,5 +1,8 @@
 package io.etcdaws.backup.restore;
 
+import java.util.ArrayList;
+import io.etcdaws.backup.rules.restore.Finding;
+import io.etcdaws.sandbox.aws.Refusal;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.ports.RestorePorts;
@@ -37,8 +40,36 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Resolves a request into an {@link Intent}, and into the places in which a {@link Chooser} looks for its data. */
-record Search(RestorePorts ports, Workspace workspace, Restore.Request request) {
-    private static final String DATA = ".db.gz";
+final class Search {
+private static final String DATA = ".db.gz";
+
+private final RestorePorts ports;
+private final Workspace workspace;
+private final Restore.Request request;
+private final List<PatientStore> stores = new ArrayList<>();
+private Optional<Backup> ownBackup = Optional.empty();
+
+Search(RestorePorts ports, Workspace workspace, Restore.Request request) {
+this.ports = ports;
+this.workspace = workspace;
+this.request = request;
+}
+
+private Optional<Backup> ownBackup(Observation seen) {
+ownBackup = ownBackup.or(() -> ports.stores().snapshots(seen).map(Snapshots::group)
+.map(group -> new Backup(Snapshots.of(patient(group.store()), group.name()), ports.operator()::progress)));
+return ownBackup;
+}
+
+private SnapshotStore patient(SnapshotStore store) {
+PatientStore patient = new PatientStore(store, ports.operator()::warn);
+stores.add(patient);
+return patient;
+}
+
+private List<Finding.StoreFault> faults() {
+return stores.stream().flatMap(it -> it.fault().stream()).toList();
+}
 
     /** In the backup of the group, and on its nodes. */
     Chooser inGroup(NodeData nodes, Terms terms) throws CommandFailed, IOException {
@@ -46,7 +77,7 @@ record Search(RestorePorts ports, Workspace workspace, Restore.Request request) 
             return inGroup(nodes, terms, named(nodes));
         }
         Observation seen = nodes.seen();
-        Optional<Backup> backup = ports.stores().snapshots(seen).map(Backup::new);
+        Optional<Backup> backup = ownBackup(seen);
         Moment until = request.call().until();
         if (backup.isPresent() && !until.isLatest()) {
             until = resolve(
@@ -82,29 +113,29 @@ record Search(RestorePorts ports, Workspace workspace, Restore.Request request) 
                 ports,
                 workspace,
                 new Intent.Named(data.candidate(), terms),
-                placesOf(ports.stores().snapshots(nodes.seen()).map(Backup::new), nodes),
+                placesOf(ownBackup(nodes.seen()), nodes),
                 List.of(data));
     }
 
-    private static Chooser.Places placesOf(Optional<Backup> backup, NodeData nodes) {
-        return new Chooser.Places(backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes));
+    private Chooser.Places placesOf(Optional<Backup> backup, NodeData nodes) {
+        return new Chooser.Places(backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes), this::faults);
     }
 
     /** In a file, in standard input, or at a URL: of a file, of a group, or of a location that holds one group. */
     Chooser withoutGroup() throws CommandFailed, IOException {
         Terms terms = new Terms(request.call(), !request.confirmed(), false);
-        Optional<BackupUrl> url = request.location().map(it -> new BackupUrl(it, ports.stores()::store));
+        Optional<BackupUrl> url = request.location().map(it -> new BackupUrl(it, location -> patient(ports.stores().store(location))));
         Optional<Source> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
         if (file.isPresent()) {
             return new Chooser(
                     ports,
                     workspace,
                     new Intent.Named(file.get().candidate(), terms),
-                    new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty()),
+                    new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::faults),
                     List.of(file.get()));
         }
         StoredGroup group = url.orElseThrow().group();
-        Backup backup = new Backup(Snapshots.of(group.store(), group.name()));
+        Backup backup = new Backup(group.snapshots(), ports.operator()::progress);
         backup.absentChanges().ifPresent(ports.operator()::warn);
         Moment until = backup.catalog().readable().isEmpty()
                 ? request.call().until()
@@ -114,16 +145,20 @@ record Search(RestorePorts ports, Workspace workspace, Restore.Request request) 
                 workspace,
                 Intent.of(until, terms),
                 new Chooser.Places(
-                        Optional.of(new BackupInventory(backup)), Optional.of(group.name()), Optional.empty()),
+                        Optional.of(new BackupInventory(backup)), Optional.of(group.name()), Optional.empty(), this::faults),
                 List.of());
         chooser.add(lostFiles(terms, Optional.empty()));
         return chooser;
     }
 
-    /** The command is advised with the nearest proven revisions if the time has none. */
+    /** The command is advised with the nearest proven revisions if the time has none, unless the store may have the proof. */
     private Moment resolve(Backup backup, Optional<ChangeSource.Confirmed> serving, RestoreCall again)
             throws IOException, CommandFailed {
-        return backup.resolve(request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
+        try {
+return backup.resolve(request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
+} catch (CommandFailed e) {
+throw faults().stream().anyMatch(Finding.StoreFault::passing) ? new CommandFailed(e.exitCode(), e.problem().text(), Refusal.toRepeat(again)) : e;
+}
     }
 
     /** Older data must not pass for the latest if newer files were deleted, unless the operator agrees. */
@@ -201,10 +236,10 @@ record Search(RestorePorts ports, Workspace workspace, Restore.Request request) 
 
     /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
     private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
-        Optional<Snapshots> snapshots = ports.stores().snapshots(seen);
-        Optional<Snapshot> found = snapshots.isEmpty() ? Optional.empty() : new Backup(snapshots.get()).find(id);
-        return found.map(it -> Source.stored(BackupInventory.candidateOf(it), it, snapshots.orElseThrow()))
-                .orElseThrow(() -> new CommandFailed(
+        Optional<Backup> backup = ownBackup(seen);
+Optional<Snapshot> found = backup.isEmpty() ? Optional.empty() : backup.get().find(id);
+return found.map(it -> Source.stored(BackupInventory.candidateOf(it), it, backup.orElseThrow().files()))
+.orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
                         "there is no snapshot " + id,
                         Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)));

@@ -23,6 +23,7 @@ public sealed interface Finding
 Finding.Differs,
                 Finding.Hidden,
                 Finding.Unexamined,
+Finding.StoreFault,
                 Finding.Skipped,
                 Finding.Recorded,
                 Finding.Outsider,
@@ -88,7 +89,14 @@ record Differs(String name) implements Finding {}
     /** A place that may have any data, such as a bucket that does not answer. The reason continues "etcd-aws". */
     record Unexamined(String why) implements Finding {}
 
-    /** Something that cannot be used, but hides no newer data. */
+    /**
+     * The store has not handed out all that it has, so a later command may find better data. Other findings say what is missing.
+     *
+     * @param passing whether such a fault ends by itself, unlike a missing permission
+     */
+record StoreFault(boolean passing) implements Finding {}
+
+/** Something that cannot be used, but hides no newer data. */
     record Skipped(String why) implements Finding {}
 
     /** A state that the recorded changes show a cluster to have had. */

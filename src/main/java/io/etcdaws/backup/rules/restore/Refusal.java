@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import java.util.Optional;
 
@@ -17,4 +18,9 @@ public record Refusal(Cause cause, Problem problem, Optional<Candidate> offered)
         /** The command would lose data, or could give other data than is meant. */
         LOSS
     }
+
+/** The advice while the store has a fault that ends by itself. Any other data would lose more than is necessary. */
+public static Fix toRepeat(RestoreCall command) {
+return Fix.of("when the store answers again, run", command);
+}
 }
