@@ -34,7 +34,10 @@ public final class OwnCommand {
     /** Without options, it loses nothing or refuses. */
     public static final ShellCommand RESTORE_LATEST = own("snapshot restore latest");
 
-    private OwnCommand() {}
+    /** It takes the best data that it can read. A node that has newer data still cancels it. */
+public static final ShellCommand RESTORE_WHAT_IS_LEFT = own("snapshot restore latest --accept-data-loss");
+
+private OwnCommand() {}
 
     public static ShellCommand forceEmptyCluster(String lostCluster) {
         return own("--once --force-empty-cluster", lostCluster);

@@ -87,19 +87,17 @@ class AdvisedRestoreIT extends RestoringTest {
 
         for (LabNode node : emptied) {
             JsonObject status = awaitVerdict(node, "No quorum");
-            assertEquals(List.of("etcd-aws snapshot restore latest"), restoresIn(status));
+            assertEquals(List.of("etcd-aws snapshot restore latest --accept-data-loss"), restoresIn(status));
             assertSays(status.toString(), "still has its data (" + survivor.id() + ")");
             assertFalse(status.toString().contains("systemctl start etcd\""), status::toString);
         }
         assertEquals(List.of("etcd-aws snapshot restore latest"), restoresIn(awaitVerdict(survivor, "No quorum")));
-        // No node can see that the other disks are empty, so the restore first asks the operator to name the data.
+        // No node can see that the other disks are empty, so a plain restore refuses.
         Processes.Result refusal = survivor.run("snapshot", "restore", "latest", "--yes", "--output", "json");
         assertEquals(7, refusal.exitCode(), refusal::toString);
-        run(
-                survivor,
-                restoresIn(Stream.of(JsonParser.parseString(refusal.stdout()))).get(0));
-
-        awaitValue("new", live.running());
+        assertSays(refusal.stdout(), "etcd cannot start on a node whose data directory is empty");
+run(survivor, restoresIn(awaitVerdict(emptied.get(0), "No quorum")).get(0));
+awaitValue("new", live.running());
     }
 
     private static JsonObject awaitVerdict(LabNode node, String beginning) {

@@ -79,7 +79,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                 ? Fix.NONE
                 : NodeFault.toBringBack(unfenced, seen)
                         .then(NodeFault.LAST_RESORT)
-                        .then("then run this command again");
+                        .then(allHang ? "then run this command again" : "then run this command again. etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose");
         return Stream.of(new Loss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules.advice;
 
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
@@ -57,8 +58,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         if (emptied.isEmpty()) {
             return condition(finding, toBringBack(awaited, lost));
         }
-        Fix fix = isLost
-                ? toRestoreWithout(lost)
+        Fix fix = isLost ? toRestoreBesideEmptyDisks(lost)
                 : areStopped(awaited) ? toRestoreUnlessStarted(awaited, lost) : toBringBack(awaited, lost);
         return condition(
                 finding + ", and this node's member cannot vote, because its data directory is empty",
@@ -73,7 +73,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
 
     /** A node that has its data starts etcd by itself, so the others have probably lost theirs together with this one. */
     private Fix toRestoreUnlessStarted(List<Member> stopped, List<Member> lost) {
-        return toRestoreWithout(Stream.concat(lost.stream(), stopped.stream()).toList())
+        return toRestoreBesideEmptyDisks(Stream.concat(lost.stream(), stopped.stream()).toList())
                 .then("no restore is needed if you can start etcd with its data on " + names(stopped));
     }
 
@@ -110,12 +110,21 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                 .toList();
     }
 
-    /** A node that has data may have later changes than the newest snapshot. */
-    private Fix toRestoreWithout(List<Member> lost) {
+    /** The node with the data cannot see that this disk is empty, so it would refuse a plain restore. */
+private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
+return toRestoreWithout(lost, lost.containsAll(view.voters()) ? OwnCommand.RESTORE_LATEST : OwnCommand.RESTORE_WHAT_IS_LEFT);
+}
+
+private Fix toRestoreWithout(List<Member> lost) {
+return toRestoreWithout(lost, OwnCommand.RESTORE_LATEST);
+}
+
+/** A node that has data may have later changes than the newest snapshot. */
+private Fix toRestoreWithout(List<Member> lost, ShellCommand restore) {
         List<Member> left =
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
         String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
-        return Fix.of("restore the cluster on " + where, OwnCommand.RESTORE_LATEST)
+        return Fix.of("restore the cluster on " + where, restore)
                 .then("the others then join it. See \"Quorum lost\" in docs/runbooks.md");
     }
 
