@@ -1,6 +1,5 @@
 package io.etcdaws;
 
-import java.util.TreeSet;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -169,30 +169,61 @@ class ArchitectureTest {
     }
 
     /** A class in these lists may still need {@code DurableFiles} for another file. */
-@Test
-void lastingFilesAreOnlyWrittenThroughPlatformFiles() {
-Set<String> ofScratchFiles = Set.of("Backup", "ChangeFetch", "Chooser", "ClassArchive", "DataFiles", "DatabaseCopy", "DirectoryStore", "Downloads",
-"EtcdRelease", "Export", "LocalDrill", "LogAppender", "LogMessage", "LostDescription", "NodeData", "Past", "Preparation", "QuotaFit", "Rehearsal",
-"Replay", "ReplayingEtcd", "Scratch", "ScratchDirectory", "SnapshotFile", "Store", "Workspace");
-Set<String> ofLocksHintsAndDevices = Set.of("PeriodicLock", "PkiDirectory", "RecentNames", "ScratchProcess", "StackReport", "StartLock", "WayBack");
+    @Test
+    void lastingFilesAreOnlyWrittenThroughPlatformFiles() {
+        Set<String> ofScratchFiles = Set.of(
+                "Backup",
+                "ChangeFetch",
+                "Chooser",
+                "ClassArchive",
+                "DataFiles",
+                "DatabaseCopy",
+                "DirectoryStore",
+                "Downloads",
+                "EtcdRelease",
+                "Export",
+                "LocalDrill",
+                "LogAppender",
+                "LogMessage",
+                "LostDescription",
+                "NodeData",
+                "Past",
+                "Preparation",
+                "QuotaFit",
+                "Rehearsal",
+                "Replay",
+                "ReplayingEtcd",
+                "Scratch",
+                "ScratchDirectory",
+                "SnapshotFile",
+                "Store",
+                "Workspace");
+        Set<String> ofLocksHintsAndDevices = Set.of(
+                "PeriodicLock", "PkiDirectory", "RecentNames", "ScratchProcess", "StackReport", "StartLock", "WayBack");
 
-assertEquals(new TreeSet<>(Stream.concat(ofScratchFiles.stream(), ofLocksHintsAndDevices.stream()).toList()),
-writersOf("java.nio.file.(Files.(write|move|copy|create|delete|newOutput|newBufferedW).*|StandardOpenOption.(WRITE|APPEND))"
-+ "|java.io.(File.(rename|delete|mkdir|create)|RandomAccessFile|FileWriter|FileOutputStream.<init>.java.(lang|io.File\\b)).*"));
-// These rename within their scratch directory.
-assertEquals(Set.of("Export", "QuotaFit", "ScratchDirectory"), writersOf("java.*(Files.(move|create\\w*Link)|File.renameTo|FileChannel.force).*"));
-}
+        assertEquals(
+                new TreeSet<>(Stream.concat(ofScratchFiles.stream(), ofLocksHintsAndDevices.stream())
+                        .toList()),
+                writersOf(
+                        "java.nio.file.(Files.(write|move|copy|create|delete|newOutput|newBufferedW).*|StandardOpenOption.(WRITE|APPEND))"
+                                + "|java.io.(File.(rename|delete|mkdir|create)|RandomAccessFile|FileWriter|FileOutputStream.<init>.java.(lang|io.File\\b)).*"));
+        // These rename within their scratch directory.
+        assertEquals(
+                Set.of("Export", "QuotaFit", "ScratchDirectory"),
+                writersOf("java.*(Files.(move|create\\w*Link)|File.renameTo|FileChannel.force).*"));
+    }
 
-/** The sandbox throws all its files away. */
-private static Set<String> writersOf(String method) {
-return PROGRAM.stream()
-.filter(type -> !type.getPackageName().matches(ROOT + "(platform.files|sandbox.*)"))
-.filter(type -> type.getAccessesFromSelf().stream().anyMatch(it -> it.getTarget().getFullName().matches(method)))
-.map(type -> type.getName().replaceAll(".*[.]|[$].*", ""))
-.collect(Collectors.toCollection(TreeSet::new));
-}
+    /** The sandbox throws all its files away. */
+    private static Set<String> writersOf(String method) {
+        return PROGRAM.stream()
+                .filter(type -> !type.getPackageName().matches(ROOT + "(platform.files|sandbox.*)"))
+                .filter(type -> type.getAccessesFromSelf().stream()
+                        .anyMatch(it -> it.getTarget().getFullName().matches(method)))
+                .map(type -> type.getName().replaceAll(".*[.]|[$].*", ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
 
-/** An actor system that starts before the log makes SLF4J print warnings. */
+    /** An actor system that starts before the log makes SLF4J print warnings. */
     @Test
     void everyActorSystemStartsAfterTheLog() {
         // Settings has Pekko's configuration, and passes the creation to ActorSystems.

@@ -1,6 +1,5 @@
 package io.etcdaws.backup;
 
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
@@ -18,6 +17,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,20 +43,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backup {
     private final Snapshots snapshots;
-private final Optional<Function<String, Progress>> progress;
+    private final Optional<Function<String, Progress>> progress;
     private Map<SnapshotId, String> dataFiles = Map.of();
     private @Nullable Catalog catalog;
 
     public Backup(Snapshots snapshots) {
         this.snapshots = snapshots;
-this.progress = Optional.empty();
-}
+        this.progress = Optional.empty();
+    }
 
-/** For a command, which shows that it reads a large catalog. */
-public Backup(Snapshots snapshots, Function<String, Progress> progress) {
-this.snapshots = snapshots;
-this.progress = Optional.of(progress);
-}
+    /** For a command, which shows that it reads a large catalog. */
+    public Backup(Snapshots snapshots, Function<String, Progress> progress) {
+        this.snapshots = snapshots;
+        this.progress = Optional.of(progress);
+    }
 
     // What it has.
 
@@ -67,22 +67,26 @@ this.progress = Optional.of(progress);
 
     public Catalog catalog() throws IOException {
         if (catalog == null) {
-            catalog = progress.isPresent() ? progress.get().apply("Reading the descriptions of the snapshots").during(this::readCatalog) : readCatalog();
-}
-return catalog;
-}
+            catalog = progress.isPresent()
+                    ? progress.get()
+                            .apply("Reading the descriptions of the snapshots")
+                            .during(this::readCatalog)
+                    : readCatalog();
+        }
+        return catalog;
+    }
 
-/** A description is written after its data. In this order, a snapshot that is just being saved seldom looks incomplete. */
-private Catalog readCatalog() throws IOException {
-dataFiles = snapshots.dataFiles();
-Catalog read = snapshots.catalog();
-if (!read.readable().stream().allMatch(it -> dataFiles.containsKey(it.id()))) {
-dataFiles = snapshots.dataFiles();
-}
-return read;
-}
+    /** A description is written after its data. In this order, a snapshot that is just being saved seldom looks incomplete. */
+    private Catalog readCatalog() throws IOException {
+        dataFiles = snapshots.dataFiles();
+        Catalog read = snapshots.catalog();
+        if (!read.readable().stream().allMatch(it -> dataFiles.containsKey(it.id()))) {
+            dataFiles = snapshots.dataFiles();
+        }
+        return read;
+    }
 
-/** Whether the data file of a snapshot in the catalog is there. In a copy, it can arrive hours after the description. */
+    /** Whether the data file of a snapshot in the catalog is there. In a copy, it can arrive hours after the description. */
     public boolean hasDataOf(Snapshot snapshot) {
         return dataFiles.containsKey(snapshot.id());
     }

@@ -200,11 +200,11 @@ public record BackupInventory(Backup backup) {
     /** The choice of the last data of a cluster, for advice. It reads no file of changes. */
     public Choice endOf(ClusterId cluster, Terms terms, Optional<Observation> group) throws IOException {
         return endOf(cluster, terms, snapshots(group));
-}
+    }
 
-private Choice endOf(ClusterId cluster, Terms terms, Inventory snapshots) throws IOException {
-Intent intent = new Intent.AtMoment(Moment.endOf(cluster), terms);
-Inventory inventory = snapshots;
+    private Choice endOf(ClusterId cluster, Terms terms, Inventory snapshots) throws IOException {
+        Intent intent = new Intent.AtMoment(Moment.endOf(cluster), terms);
+        Inventory inventory = snapshots;
         for (Candidate snapshot : new DataRanking(intent, inventory).toContinue()) {
             inventory = inventory.with(listed(snapshot));
         }
@@ -218,7 +218,7 @@ Inventory inventory = snapshots;
             return Optional.empty();
         }
         Inventory all = snapshots(Optional.empty());
-List<Choice> ends = new ArrayList<>();
+        List<Choice> ends = new ArrayList<>();
         for (ClusterId cluster : backup.catalog().clusters()) {
             if (!serving.equals(Optional.of(cluster))) {
                 ends.add(endOf(cluster, OrphanedSnapshots.TERMS, all));

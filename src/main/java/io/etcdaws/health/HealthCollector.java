@@ -1,6 +1,5 @@
 package io.etcdaws.health;
 
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.backup.commands.RecordingFacts;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -20,6 +19,7 @@ import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingCall;
 import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -83,22 +83,21 @@ public record HealthCollector(
         RecordingFacts recording = new RecordingFacts(
                 settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
         HealthCollector collector = new HealthCollector(
-                        purpose,
-                        settings,
-                        session.system(),
-                        cluster.client(),
-                        BackupAccess.of(session)::presentStore,
-                        purpose == Purpose.STATUS
-                                ? recording::briefly
-                                : (snapshots, newest) ->
-                                        recording.of(snapshots, newest.id().cluster()))
-                ;
-Progress progress = session.progress("Checking the members and the backup");
-try {
-return collector.collect(seen, state);
-} finally {
-progress.end();
-}
+                purpose,
+                settings,
+                session.system(),
+                cluster.client(),
+                BackupAccess.of(session)::presentStore,
+                purpose == Purpose.STATUS
+                        ? recording::briefly
+                        : (snapshots, newest) ->
+                                recording.of(snapshots, newest.id().cluster()));
+        Progress progress = session.progress("Checking the members and the backup");
+        try {
+            return collector.collect(seen, state);
+        } finally {
+            progress.end();
+        }
     }
 
     public Health collect(Observation seen, PeriodicState periodic) throws CredentialsException {

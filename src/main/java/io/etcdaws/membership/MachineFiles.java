@@ -173,12 +173,12 @@ final class MachineFiles implements LocalFiles {
     @Override
     public boolean tryLock() {
         try {
-return lock.tryTake();
-} catch (IOException e) {
-// A full or read-only disk must not end the rounds. A write reports the cause.
-log.debug("going on without the lock: {}", e.getMessage());
-return true;
-}
+            return lock.tryTake();
+        } catch (IOException e) {
+            // A full or read-only disk must not end the rounds. A write reports the cause.
+            log.debug("going on without the lock: {}", e.getMessage());
+            return true;
+        }
     }
 
     @Override

@@ -36,15 +36,17 @@ public record Agreement(Verdict verdict, Optional<Identity> of, Optional<Instant
      * Until this process has its own verdict, the note in the data counts. It keeps the data out of the backup, but is no proof for a
      * rebuild. The only voter of a cluster that serves has nothing to differ from.
      */
-public Agreement orNotedIn(Observation seen) {
-DataDirectory data = seen.dataDirectory();
-boolean counts = data.differs()
-&& data.identity().map(this::about).equals(Optional.of(Verdict.UNKNOWN))
-&& SeenCluster.withQuorum(seen).filter(view -> view.voters().size() == 1).isEmpty();
-return counts ? new Agreement(Verdict.DIFFERS, data.identity(), Optional.empty(), List.of()) : this;
-}
+    public Agreement orNotedIn(Observation seen) {
+        DataDirectory data = seen.dataDirectory();
+        boolean counts = data.differs()
+                && data.identity().map(this::about).equals(Optional.of(Verdict.UNKNOWN))
+                && SeenCluster.withQuorum(seen)
+                        .filter(view -> view.voters().size() == 1)
+                        .isEmpty();
+        return counts ? new Agreement(Verdict.DIFFERS, data.identity(), Optional.empty(), List.of()) : this;
+    }
 
-/** The verdict about a member; unknown for any other than the one that was compared. */
+    /** The verdict about a member; unknown for any other than the one that was compared. */
     public Verdict about(Identity member) {
         return of.filter(member::equals).isPresent() ? verdict : Verdict.UNKNOWN;
     }

@@ -24,7 +24,7 @@ public record DataDirectory(
         Optional<String> unreadableNote,
         Examination examination,
         OptionalLong revision,
-boolean differs) {
+        boolean differs) {
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -56,11 +56,13 @@ boolean differs) {
     }
 
     public DataDirectory writtenOn(InstanceId instance) {
-        return new DataDirectory(content, identity, Optional.of(instance), Optional.empty(), examination, revision, differs);
+        return new DataDirectory(
+                content, identity, Optional.of(instance), Optional.empty(), examination, revision, differs);
     }
 
     public DataDirectory withUnreadableNote(String problem) {
-        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs);
+        return new DataDirectory(
+                content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs);
     }
 
     public DataDirectory with(Examination found) {
@@ -72,10 +74,10 @@ boolean differs) {
     }
 
     public DataDirectory differing(boolean noted) {
-return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, noted);
-}
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, noted);
+    }
 
-/** The proof that this data is bad. A proof about other data, which was here before, does not count. */
+    /** The proof that this data is bad. A proof about other data, which was here before, does not count. */
     public Optional<Examination.Flaw> flaw() {
         return examination.flaw().filter(flaw -> identity.equals(Optional.of(flaw.of())));
     }

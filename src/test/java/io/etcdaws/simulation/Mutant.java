@@ -284,7 +284,8 @@ public final class Mutant {
                 pausedBefore(Kind.DIVERGE)
                         .then(Kind.LOSE_MAJORITY, 1, 140_000, 150_000, 2)
                         .with(Option.RECOVERY, Option.SNAPSHOTS)
-                        .alsoWithout(Guard.DIFFERING_DATA_IS_NOT_RECOVERED, Guard.VERDICT_STAYS_WITH_THE_DATA).caughtBy("NoDifferingDataIsRecovered");
+                        .alsoWithout(Guard.DIFFERING_DATA_IS_NOT_RECOVERED, Guard.VERDICT_STAYS_WITH_THE_DATA)
+                        .caughtBy("NoDifferingDataIsRecovered");
             case RECOVERY_NEEDS_RECENT_DATA ->
                 then(Kind.BUCKET_FAILS, 0, 20_000, 21_000, 80)
                         .then(Kind.LOSE_ALL, 0, 95_000, 100_000)
@@ -366,8 +367,8 @@ public final class Mutant {
     }
 
     /** Also switches off a second guard that prevents the same violation. */
-    private Mutant alsoWithout(Guard guard) {
-        alsoOff = Set.of(guard);
+    private Mutant alsoWithout(Guard... guards) {
+        alsoOff = Set.of(guards);
         return this;
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.model.Agreement;
@@ -80,7 +80,7 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
                 .markSuspect(proof.of().orElseThrow(), agreedAt)
                 .forEach(id -> log.warn("marked snapshot {} as suspect, because {}", id, Provenance.WHY_SUSPECT));
         new DifferenceMark(snapshots.group(), proof.of().orElseThrow()).write();
-Instant now = parts.clock().instant();
+        Instant now = parts.clock().instant();
         return state -> new State(state.hasProof(), Optional.empty(), now);
     }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.backup.restore;
 
-import java.util.function.Supplier;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.changes.FetchedChanges;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,11 @@ final class Chooser {
      * @param otherGroup whose backup it is, unless it is that of this node's group
      * @param faults those of the stores so far
      */
-    record Places(Optional<BackupInventory> backup, Optional<String> otherGroup, Optional<NodeData> nodes, Supplier<List<Finding.StoreFault>> faults) {}
+    record Places(
+            Optional<BackupInventory> backup,
+            Optional<String> otherGroup,
+            Optional<NodeData> nodes,
+            Supplier<List<Finding.StoreFault>> faults) {}
 
     private final RestorePorts ports;
     private final Workspace workspace;
@@ -83,18 +87,18 @@ final class Chooser {
             add(nodes.findings());
         });
         if (places.nodes().isPresent() && backup().isPresent()) {
-readVerdicts(places.nodes().get(), backup().get().backup());
-}
-named.forEach(it -> sources.put(it.candidate().name(), it));
-}
+            readVerdicts(places.nodes().get(), backup().get().backup());
+        }
+        named.forEach(it -> sources.put(it.candidate().name(), it));
+    }
 
-private void readVerdicts(NodeData nodes, Backup backup) throws IOException {
-try {
-add(nodes.verdictsIn(backup.files().group()));
-} catch (IOException e) {
-noteUnexamined("cannot tell which members have wrong data", e);
-}
-}
+    private void readVerdicts(NodeData nodes, Backup backup) throws IOException {
+        try {
+            add(nodes.verdictsIn(backup.files().group()));
+        } catch (IOException e) {
+            noteUnexamined("cannot tell which members have wrong data", e);
+        }
+    }
 
     private void readBackup(BackupInventory backup) throws IOException {
         try {

@@ -1,25 +1,21 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.course.Answers;
 import io.etcdaws.backup.rules.course.Claim;
 import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.course.NextStep;
 import io.etcdaws.backup.rules.course.RestoreRecord;
-import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Recovery;
-import io.etcdaws.model.RevisionLimit;
-import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -28,85 +24,95 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link Course} decides. */
 record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course) {
 
-void claim(RestoreRecord record, Claim claim, Observation seen) throws CommandFailed {
-RestoreCall call = course.call();
-try {
-ports().aws().writeTag(claim.tag(record.cluster(), call.replace(), seen), seen);
-} catch (CommandFailed e) {
-throw new CommandFailed(e.exitCode(), e.problem()
-.and("If AWS has applied the tag nevertheless, the group waits for this restore")
-.then(Fix.of("finish the restore", new Terms(call, false, record.wentBackFor(call)).again())));
-}
-}
+    void claim(RestoreRecord record, Claim claim, Observation seen) throws CommandFailed {
+        RestoreCall call = course.call();
+        try {
+            ports().aws().writeTag(claim.tag(record.cluster(), call.replace(), seen), seen);
+        } catch (CommandFailed e) {
+            throw new CommandFailed(
+                    e.exitCode(),
+                    e.problem()
+                            .and("If AWS has applied the tag nevertheless, the group waits for this restore")
+                            .then(Fix.of(
+                                    "finish the restore", new Terms(call, false, record.wentBackFor(call)).again())));
+        }
+    }
 
-/** Returns when the restored cluster may start. The old data of this node must be set aside. */
-void await(RestoreRecord record, Claim first) throws CommandFailed, IOException {
-Optional<DataVersion> old = data.old(record, first, tool);
-Supplier<Duration> waited = ports().machine().stopwatch();
-Claim claim = first;
-Optional<Answers> earlier = Optional.empty();
-String told = "";
-while (true) {
-Observation seen = group.observe();
-Restoring.Start start = Restoring.mayStart(record.cluster(), seen);
-Answers answers = earlier.isPresent() ? earlier.get().then(start, waited.get()) : Answers.first(start, waited.get());
-earlier = Optional.of(answers);
-NextStep step = course.next(record, claim, old, answers, seen);
-if (step instanceof NextStep.Place) {
-return;
-} else if (step instanceof NextStep.Cancel cancel) {
-throw cancel(cancel);
-} else if (step instanceof NextStep.Refuse refuse) {
-throw new CommandFailed(ExitCode.REFUSED, refuse.why());
-} else if (step instanceof NextStep.ClaimAgain again) {
-claim = again.claim();
-claim(record, claim, seen);
-earlier = Optional.empty();
-step = again.then();
-}
-String open = ((NextStep.Wait) step).what();
-if (!open.equals(told)) {
-ports().operator().say("Waiting for " + open);
-told = open;
-}
-group.pause(answers.waited(), new Problem(
-"a node can still start the old cluster. Gave up waiting for " + open,
-Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD).then("then run this command again")));
-}
-}
+    /** Returns when the restored cluster may start. The old data of this node must be set aside. */
+    void await(RestoreRecord record, Claim first) throws CommandFailed, IOException {
+        Optional<DataVersion> old = data.old(record, first, tool);
+        Supplier<Duration> waited = ports().machine().stopwatch();
+        Claim claim = first;
+        Optional<Answers> earlier = Optional.empty();
+        String told = "";
+        while (true) {
+            Observation seen = group.observe();
+            Restoring.Start start = Restoring.mayStart(record.cluster(), seen);
+            Answers answers =
+                    earlier.isPresent() ? earlier.get().then(start, waited.get()) : Answers.first(start, waited.get());
+            earlier = Optional.of(answers);
+            NextStep step = course.next(record, claim, old, answers, seen);
+            if (step instanceof NextStep.Place) {
+                return;
+            } else if (step instanceof NextStep.Cancel cancel) {
+                throw cancel(cancel);
+            } else if (step instanceof NextStep.Refuse refuse) {
+                throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+            } else if (step instanceof NextStep.ClaimAgain again) {
+                claim = again.claim();
+                claim(record, claim, seen);
+                earlier = Optional.empty();
+                step = again.then();
+            }
+            String open = ((NextStep.Wait) step).what();
+            if (!open.equals(told)) {
+                ports().operator().say("Waiting for " + open);
+                told = open;
+            }
+            group.pause(
+                    answers.waited(),
+                    new Problem(
+                            "a node can still start the old cluster. Gave up waiting for " + open,
+                            Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD)
+                                    .then("then run this command again")));
+        }
+    }
 
-/** Takes the restore back, and returns the failure that ends the command. */
-CommandFailed cancel(NextStep.Cancel step) throws CommandFailed, IOException {
-data.store(step.record());
-// A node that confirms at this moment writes the restore into the tag again.
-Supplier<Duration> sinceTag = ports().machine().stopwatch();
-Supplier<Duration> waited = ports().machine().stopwatch();
-do {
-Observation seen = group.observe();
-Optional<ClusterTag> before = Course.withdrawal(step.record(), seen);
-if (before.isPresent()) {
-ports().aws().writeTag(before.get(), seen);
-sinceTag = ports().machine().stopwatch();
-}
-ports().machine().sleep(GroupWatch.PAUSE);
-} while (sinceTag.get().compareTo(Answers.TIME_TO_SEE_TAG) < 0 && waited.get().compareTo(course.timeout()) < 0);
-data.putBack(step.record());
-data.cleanUp(step.record().cluster());
-return new CommandFailed(ExitCode.REFUSED, step.why());
-}
+    /** Takes the restore back, and returns the failure that ends the command. */
+    CommandFailed cancel(NextStep.Cancel step) throws CommandFailed, IOException {
+        data.store(step.record());
+        // A node that confirms at this moment writes the restore into the tag again.
+        Supplier<Duration> sinceTag = ports().machine().stopwatch();
+        Supplier<Duration> waited = ports().machine().stopwatch();
+        do {
+            Observation seen = group.observe();
+            Optional<ClusterTag> before = Course.withdrawal(step.record(), seen);
+            if (before.isPresent()) {
+                ports().aws().writeTag(before.get(), seen);
+                sinceTag = ports().machine().stopwatch();
+            }
+            ports().machine().sleep(GroupWatch.PAUSE);
+        } while (sinceTag.get().compareTo(Answers.TIME_TO_SEE_TAG) < 0
+                && waited.get().compareTo(course.timeout()) < 0);
+        data.putBack(step.record());
+        data.cleanUp(step.record().cluster());
+        return new CommandFailed(ExitCode.REFUSED, step.why());
+    }
 
-/** Tags the group with the restored cluster, which serves. */
-void complete(ClusterId restored, Optional<Recovery> recovery, Observation seen) throws CommandFailed {
-Optional<Recovery> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
-ports().aws().writeTag(Restoring.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)), seen);
-}
+    /** Tags the group with the restored cluster, which serves. */
+    void complete(ClusterId restored, Optional<Recovery> recovery, Observation seen) throws CommandFailed {
+        Optional<Recovery> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
+        ports().aws()
+                .writeTag(
+                        Restoring.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),
+                        seen);
+    }
 
-private RestorePorts ports() {
-return group.ports();
-}
+    private RestorePorts ports() {
+        return group.ports();
+    }
 }

@@ -1,17 +1,16 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.model.DataDirectory;
-import io.etcdaws.backup.snapshot.DifferenceMark;
-import io.etcdaws.platform.datadir.DifferenceNote;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Finding;
+import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -21,6 +20,7 @@ import io.etcdaws.model.etcd.Database;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.DifferenceNote;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
@@ -159,7 +159,7 @@ final class NodeData {
         Path present = data.presentDatabase();
         if (running.isPresent()) {
             Candidate own = running.get();
-addVerdict(own, present);
+            addVerdict(own, present);
             // Without quorum nothing changes in the file, so a copy is whole.
             sources.add(
                     own.kind() == Kind.RUNNING_MEMBER
@@ -176,24 +176,25 @@ addVerdict(own, present);
     }
 
     private void addVerdict(Candidate candidate, Path database) {
-if (DifferenceNote.ofDatabase(database).exists()) {
-problems.add(new Finding.Differs(candidate.name()));
-}
-}
+        if (DifferenceNote.ofDatabase(database).exists()) {
+            problems.add(new Finding.Differs(candidate.name()));
+        }
+    }
 
-/** What the store says about the data of the other nodes, whose notes this node cannot read. */
-List<Finding> verdictsIn(StoredGroup backup) throws IOException {
-List<Finding> verdicts = new ArrayList<>();
-for (Instance other : seen.otherInstances().toList()) {
-if (seen.etcdOn(other).orElse(null) instanceof PeerState.Serving member
-&& new DifferenceMark(backup, new DataDirectory.Identity(member.self(), member.cluster())).exists()) {
-verdicts.add(new Finding.Differs(other.id().value()));
-}
-}
-return verdicts;
-}
+    /** What the store says about the data of the other nodes, whose notes this node cannot read. */
+    List<Finding> verdictsIn(StoredGroup backup) throws IOException {
+        List<Finding> verdicts = new ArrayList<>();
+        for (Instance other : seen.otherInstances().toList()) {
+            if (seen.etcdOn(other).orElse(null) instanceof PeerState.Serving member
+                    && new DifferenceMark(backup, new DataDirectory.Identity(member.self(), member.cluster()))
+                            .exists()) {
+                verdicts.add(new Finding.Differs(other.id().value()));
+            }
+        }
+        return verdicts;
+    }
 
-/** Returns whether it can be used. */
+    /** Returns whether it can be used. */
     private boolean addDatabase(Path database, Optional<ClusterId> cluster) {
         try {
             long revision = revisionOf(database);
@@ -207,7 +208,7 @@ return verdicts;
                         : new Candidate(
                                 path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
                 addVerdict(candidate, database);
-sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
+                sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
             }
             return revision > 0;
         } catch (DamagedSnapshot e) {

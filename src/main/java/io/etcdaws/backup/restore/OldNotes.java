@@ -1,26 +1,28 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.rules.course.RequestedData;
+import io.etcdaws.backup.rules.course.RestoreRecord;
 import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.time.Instant;
 import io.etcdaws.platform.files.LimitedFile;
-import java.util.List;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.util.Optional;
 import java.nio.file.Path;
-import io.etcdaws.backup.rules.course.RequestedData;
-import io.etcdaws.backup.rules.course.RestoreRecord;
-import io.etcdaws.model.RevisionLimit;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
 /** Reads the six files that versions up to 0.4.0 wrote in place of the record. They flushed none, so each may be empty or missing. */
 record OldNotes(Path directory) {
     private static final List<String> NAMES = List.of("request", "typed", "goes-back", "lost-at", "kept", "boot");
 
     /** The notes do not name their cluster. It is that of the prepared data, or of the present data once the prepared data has moved. */
-    Optional<RestoreRecord> read(Optional<ClusterId> prepared, Optional<ClusterId> present) throws IOException, RecordFile.Damaged {
+    Optional<RestoreRecord> read(Optional<ClusterId> prepared, Optional<ClusterId> present)
+            throws IOException, RecordFile.Damaged {
         Path data = directory.resolve("data");
         if (!Files.exists(data) && NAMES.stream().map(directory::resolve).noneMatch(Files::exists)) {
             return Optional.empty();
@@ -31,9 +33,13 @@ record OldNotes(Path directory) {
                 request(),
                 note("goes-back").isPresent(),
                 note("lost-at").flatMap(RevisionLimit::parse),
-                note("kept").filter(name -> name.matches("member[.]old-\\w+") && Files.exists(directory.resolveSibling(name))),
+                note("kept")
+                        .filter(name ->
+                                name.matches("member[.]old-\\w+") && Files.exists(directory.resolveSibling(name))),
                 placed
-                        ? new RestoreRecord.Placing(Files.getLastModifiedTime(data).toInstant(), note("boot").flatMap(Boot::parse))
+                        ? new RestoreRecord.Placing(
+                                Files.getLastModifiedTime(data).toInstant(),
+                                note("boot").flatMap(Boot::parse))
                         : new RestoreRecord.Claiming()));
     }
 
@@ -53,7 +59,7 @@ record OldNotes(Path directory) {
         try {
             return Optional.of(LimitedFile.readText(directory.resolve(name), 64 * LimitedFile.KIB))
                     .filter(text -> text.matches("[^\\p{Cntrl}\\uFFFD]+"));
-        } catch (NoSuchFileException | FileTooLargeException  e) {
+        } catch (NoSuchFileException | FileTooLargeException e) {
             return Optional.empty();
         }
     }

@@ -1,159 +1,160 @@
 package io.etcdaws.backup.restore;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.files.BulkInputStream;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.etcdaws.backup.rules.restore.Finding;
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.Instant;
-import java.util.List;
-import java.nio.file.NoSuchFileException;
 import io.etcdaws.backup.rules.namespace.Obstacle;
-import java.util.Optional;
-import io.etcdaws.platform.os.Retry;
+import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.files.BulkInputStream;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
 /** Waits out a short fault of the store that a restore reads, and remembers a fault that has stayed. */
 final class PatientStore implements SnapshotStore {
-private static final Duration PATIENCE = Duration.ofSeconds(20);
-private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
 
-private final SnapshotStore store;
-private final Consumer<String> operator;
-private final AtomicBoolean told = new AtomicBoolean();
-private volatile boolean failed;
+    private final SnapshotStore store;
+    private final Consumer<String> operator;
+    private final AtomicBoolean told = new AtomicBoolean();
+    private volatile boolean failed;
 
-/** From then on, no call waits. */
-private volatile boolean gaveUp;
+    /** From then on, no call waits. */
+    private volatile boolean gaveUp;
 
-PatientStore(SnapshotStore store, Consumer<String> operator) {
-this.store = store;
-this.operator = operator;
-}
+    PatientStore(SnapshotStore store, Consumer<String> operator) {
+        this.store = store;
+        this.operator = operator;
+    }
 
-Optional<Finding.StoreFault> fault() {
-return failed ? Optional.of(new Finding.StoreFault(gaveUp)) : Optional.empty();
-}
+    Optional<Finding.StoreFault> fault() {
+        return failed ? Optional.of(new Finding.StoreFault(gaveUp)) : Optional.empty();
+    }
 
-private <T> T patiently(Retry.Attempt<T, IOException> call) throws IOException {
-Optional<Retry> retry = Optional.empty();
-while (true) {
-try {
-return call.run();
-} catch (NoSuchFileException e) {
-throw e;
-} catch (IOException e) {
-boolean mayPass = e.getCause() instanceof AwsFailure cause && cause.retryable();
-if (mayPass && !told.getAndSet(true)) {
-operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + e.getMessage());
-}
-retry = retry.or(() -> Optional.of(Retry.within(PATIENCE, PAUSE)));
-if (!mayPass || gaveUp || !retry.orElseThrow().pause()) {
-if (mayPass) {
-gaveUp = true;
-}
-failed = true;
-throw e;
-}
-}
-}
-}
+    private <T> T patiently(Retry.Attempt<T, IOException> call) throws IOException {
+        Optional<Retry> retry = Optional.empty();
+        while (true) {
+            try {
+                return call.run();
+            } catch (NoSuchFileException e) {
+                throw e;
+            } catch (IOException e) {
+                boolean mayPass = e.getCause() instanceof AwsFailure cause && cause.retryable();
+                if (mayPass && !told.getAndSet(true)) {
+                    operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + e.getMessage());
+                }
+                retry = retry.or(() -> Optional.of(Retry.within(PATIENCE, PAUSE)));
+                if (!mayPass || gaveUp || !retry.orElseThrow().pause()) {
+                    if (mayPass) {
+                        gaveUp = true;
+                    }
+                    failed = true;
+                    throw e;
+                }
+            }
+        }
+    }
 
-@Override
-public List<String> list(String prefix) throws IOException {
-return patiently(() -> store.list(prefix));
-}
+    @Override
+    public List<String> list(String prefix) throws IOException {
+        return patiently(() -> store.list(prefix));
+    }
 
-@Override
-public List<String> list(String prefix, Obstacle skipped) throws IOException {
-return patiently(() -> store.list(prefix, (name, failure) -> {
-failed = true;
-skipped.met(name, failure);
-}));
-}
+    @Override
+    public List<String> list(String prefix, Obstacle skipped) throws IOException {
+        return patiently(() -> store.list(prefix, (name, failure) -> {
+            failed = true;
+            skipped.met(name, failure);
+        }));
+    }
 
-@Override
-public List<String> listAfter(String directory, String after, int most) throws IOException {
-return patiently(() -> store.listAfter(directory, after, most));
-}
+    @Override
+    public List<String> listAfter(String directory, String after, int most) throws IOException {
+        return patiently(() -> store.listAfter(directory, after, most));
+    }
 
-@Override
-public List<String> directories(String parent) throws IOException {
-return patiently(() -> store.directories(parent));
-}
+    @Override
+    public List<String> directories(String parent) throws IOException {
+        return patiently(() -> store.directories(parent));
+    }
 
-@Override
-public boolean has(String name) throws IOException {
-return patiently(() -> store.has(name));
-}
+    @Override
+    public boolean has(String name) throws IOException {
+        return patiently(() -> store.has(name));
+    }
 
-/** A download that breaks off begins again, and skips what it had. A file is written once, and has a checksum. */
-@Override
-public InputStream open(String name) throws IOException {
-InputStream first = patiently(() -> store.open(name));
-return new BulkInputStream() {
-private InputStream content = first;
-private long position;
-private boolean broken;
+    /** A download that breaks off begins again, and skips what it had. A file is written once, and has a checksum. */
+    @Override
+    public InputStream open(String name) throws IOException {
+        InputStream first = patiently(() -> store.open(name));
+        return new BulkInputStream() {
+            private InputStream content = first;
+            private long position;
+            private boolean broken;
 
-@Override
-public int read(byte[] into, int from, int length) throws IOException {
-return patiently(() -> {
-if (broken) {
-content.close();
-content = store.open(name);
-content.skipNBytes(position);
-}
-broken = true;
-int count = content.read(into, from, length);
-broken = false;
-position += Math.max(0, count);
-return count;
-});
-}
+            @Override
+            public int read(byte[] into, int from, int length) throws IOException {
+                return patiently(() -> {
+                    if (broken) {
+                        content.close();
+                        content = store.open(name);
+                        content.skipNBytes(position);
+                    }
+                    broken = true;
+                    int count = content.read(into, from, length);
+                    broken = false;
+                    position += Math.max(0, count);
+                    return count;
+                });
+            }
 
-@Override
-public void close() throws IOException {
-content.close();
-}
-};
-}
+            @Override
+            public void close() throws IOException {
+                content.close();
+            }
+        };
+    }
 
-@Override
-public int pageSize() {
-return store.pageSize();
-}
+    @Override
+    public int pageSize() {
+        return store.pageSize();
+    }
 
-@Override
-public Optional<S3Versions> versions() {
-return store.versions();
-}
+    @Override
+    public Optional<S3Versions> versions() {
+        return store.versions();
+    }
 
-@Override
-public Upload create(String name) throws IOException {
-return store.create(name);
-}
+    @Override
+    public Upload create(String name) throws IOException {
+        return store.create(name);
+    }
 
-@Override
-public Instant tryToWrite() throws IOException {
-return store.tryToWrite();
-}
+    @Override
+    public Instant tryToWrite() throws IOException {
+        return store.tryToWrite();
+    }
 
-@Override
-public void delete(String name) throws IOException {
-store.delete(name);
-}
+    @Override
+    public void delete(String name) throws IOException {
+        store.delete(name);
+    }
 
-@Override
-public String toString() {
-return store.toString();
-}
+    @Override
+    public String toString() {
+        return store.toString();
+    }
 
-@Override
-public void close() {
-store.close();
-}
+    @Override
+    public void close() {
+        store.close();
+    }
 }

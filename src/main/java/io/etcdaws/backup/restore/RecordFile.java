@@ -1,29 +1,30 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.platform.files.AtomicFile;
-import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.model.etcd.ClusterId;
-import java.util.stream.Collectors;
-import java.time.DateTimeException;
-import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.FileTooLargeException;
-import java.util.function.Function;
-import java.util.HashMap;
-import java.io.IOException;
-import java.time.Instant;
-import io.etcdaws.platform.files.LimitedFile;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.nio.file.NoSuchFileException;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.etcdaws.backup.rules.course.RequestedData;
 import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.model.RevisionLimit;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.files.AtomicFile;
+import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.FileTooLargeException;
+import io.etcdaws.platform.files.LimitedFile;
+import java.io.IOException;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32;
+
 /** Stores the {@link RestoreRecord} as lines {@code NAME VALUE}, after a line with their checksum. */
 record RecordFile(Path directory) {
     /** The record is there, but does not say reliably what the restore wanted. */
@@ -42,12 +43,14 @@ record RecordFile(Path directory) {
                 throw new Damaged();
             }
             Map<String, String> fields = new HashMap<>();
-            parts[1].lines().map(line -> line.split(" ", 2)).filter(words -> words.length == 2)
+            parts[1].lines()
+                    .map(line -> line.split(" ", 2))
+                    .filter(words -> words.length == 2)
                     .forEach(words -> fields.put(words[0], URLDecoder.decode(words[1], StandardCharsets.UTF_8)));
             return Optional.of(parse(name -> Optional.ofNullable(fields.get(name))));
         } catch (NoSuchFileException e) {
             return Optional.empty();
-        } catch (FileTooLargeException  | IllegalArgumentException | DateTimeException e) {
+        } catch (FileTooLargeException | IllegalArgumentException | DateTimeException e) {
             throw new Damaged();
         }
     }
@@ -55,15 +58,20 @@ record RecordFile(Path directory) {
     private static RestoreRecord parse(Function<String, Optional<String>> field) throws Damaged {
         RestoreRecord.Stage stage = switch (field.apply("stage").orElse("")) {
             case "claiming" -> new RestoreRecord.Claiming();
-            case "placing" -> new RestoreRecord.Placing(
-                    field.apply("at").map(Instant::parse).orElseThrow(Damaged::new), field.apply("boot").flatMap(Boot::parse));
+            case "placing" ->
+                new RestoreRecord.Placing(
+                        field.apply("at").map(Instant::parse).orElseThrow(Damaged::new),
+                        field.apply("boot").flatMap(Boot::parse));
             case "cancelling" -> new RestoreRecord.Cancelling(field.apply("old").map(ClusterId::parseHex));
             default -> throw new Damaged();
         };
         return new RestoreRecord(
                 field.apply("cluster").map(ClusterId::parseHex).orElseThrow(Damaged::new),
-                field.apply("request").map(exact -> new RequestedData(
-                        exact, field.apply("typed").orElse(exact), field.apply("file-written").map(Instant::parse))),
+                field.apply("request")
+                        .map(exact -> new RequestedData(
+                                exact,
+                                field.apply("typed").orElse(exact),
+                                field.apply("file-written").map(Instant::parse))),
                 field.apply("goes-back").equals(Optional.of("true")),
                 field.apply("own-limit").flatMap(RevisionLimit::parse),
                 field.apply("kept"),
@@ -92,7 +100,8 @@ record RecordFile(Path directory) {
             fields.put("stage", "claiming");
         }
         String lines = fields.entrySet().stream()
-                .map(it -> it.getKey() + " " + URLEncoder.encode(it.getValue().toString(), StandardCharsets.UTF_8) + "\n")
+                .map(it ->
+                        it.getKey() + " " + URLEncoder.encode(it.getValue().toString(), StandardCharsets.UTF_8) + "\n")
                 .collect(Collectors.joining());
         DurableFiles.createDirectories(directory);
         AtomicFile.replace(path(), (checksum(lines) + "\n" + lines).getBytes(StandardCharsets.UTF_8));

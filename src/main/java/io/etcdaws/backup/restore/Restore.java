@@ -1,12 +1,11 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.course.Claim;
 import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.backup.rules.course.NextStep;
 import io.etcdaws.backup.rules.course.RestoreRecord;
 import io.etcdaws.backup.rules.course.Traces;
-import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;
@@ -21,12 +20,11 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Recovery;
-import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
@@ -42,7 +40,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -155,21 +152,23 @@ public final class Restore implements Closeable {
     private final RestoredData data;
     private final GroupWatch group;
     private final Course course;
-private final Fencing fencing;
+    private final Fencing fencing;
     private final Request request;
     private final Gate gate;
 
-    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) throws IOException { this(ports, tool, target, request, Gate.OPEN);
+    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) throws IOException {
+        this(ports, tool, target, request, Gate.OPEN);
     }
 
-    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) throws IOException { this.gate = gate;
+    public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) throws IOException {
+        this.gate = gate;
         this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
         this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request, gate);
         this.group = new GroupWatch(ports, request);
         this.course = new Course(request.call(), data.requested(request), request.timeout());
-this.fencing = new Fencing(group, data, tool, course);
+        this.fencing = new Fencing(group, data, tool, course);
         this.request = request;
     }
 
@@ -177,30 +176,32 @@ this.fencing = new Fencing(group, data, tool, course);
     public RestorePlan plan() throws CommandFailed, IOException {
         data.requireOwner();
         Observation seen = group.observe();
-Supplier<Duration> waited = ports.machine().stopwatch();
-Traces disk = data.traces(seen, ports.machine());
-NextStep step = course.first(disk, seen, Duration.ZERO);
-if (step instanceof NextStep.Wait wait) {
-ports.operator().warn("A restore was interrupted on this node. Waiting for " + wait.what());
-}
-while (step instanceof NextStep.Wait) {
-ports.machine().sleep(GroupWatch.PAUSE);
-seen = group.observe();
-disk = data.traces(seen, ports.machine());
-step = course.first(disk, seen, waited.get());
-}
-if (step instanceof NextStep.Refuse refuse) {
-throw new CommandFailed(ExitCode.REFUSED, refuse.why());
-}
-if (step instanceof NextStep.Begin) {
-gate.beforeBeginning(seen);
-return planner.plan(seen);
-}
-gate.beforeResuming(seen);
-return step instanceof NextStep.Cancel cancel ? new RestorePlan.Cancel(cancel, disk, seen) : new RestorePlan.Finish((NextStep.Resume) step, disk, seen);
-}
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        Traces disk = data.traces(seen, ports.machine());
+        NextStep step = course.first(disk, seen, Duration.ZERO);
+        if (step instanceof NextStep.Wait wait) {
+            ports.operator().warn("A restore was interrupted on this node. Waiting for " + wait.what());
+        }
+        while (step instanceof NextStep.Wait) {
+            ports.machine().sleep(GroupWatch.PAUSE);
+            seen = group.observe();
+            disk = data.traces(seen, ports.machine());
+            step = course.first(disk, seen, waited.get());
+        }
+        if (step instanceof NextStep.Refuse refuse) {
+            throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+        }
+        if (step instanceof NextStep.Begin) {
+            gate.beforeBeginning(seen);
+            return planner.plan(seen);
+        }
+        gate.beforeResuming(seen);
+        return step instanceof NextStep.Cancel cancel
+                ? new RestorePlan.Cancel(cancel, disk, seen)
+                : new RestorePlan.Finish((NextStep.Resume) step, disk, seen);
+    }
 
-/** What the gate says about the data that a new plan would choose. It fetches no snapshot. */
+    /** What the gate says about the data that a new plan would choose. It fetches no snapshot. */
     public Optional<Recovery> foresee() throws CommandFailed, IOException {
         data.requireOwner();
         return planner.choose(group.requireMayBegin()).recovery();
@@ -210,11 +211,11 @@ return step instanceof NextStep.Cancel cancel ? new RestorePlan.Cancel(cancel, d
     public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
         plan.lines().forEach(ports.operator()::say);
         try {
-if (plan instanceof RestorePlan.Cancel cancel) {
-lockUnchanged(cancel.disk(), cancel.seen());
-throw fencing.cancel(cancel.step());
-}
-return plan instanceof RestorePlan.Finish interrupted
+            if (plan instanceof RestorePlan.Cancel cancel) {
+                lockUnchanged(cancel.disk(), cancel.seen());
+                throw fencing.cancel(cancel.step());
+            }
+            return plan instanceof RestorePlan.Finish interrupted
                     ? resume(interrupted)
                     : begin((RestorePlan.Begin) plan);
         } finally {
@@ -230,36 +231,37 @@ return plan instanceof RestorePlan.Finish interrupted
 
     private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
         RestoreRecord record = plan.step().record();
-InstanceId self = plan.seen().self().id();
-if (plan.step().placed()) {
-DataDirectory placed = plan.seen().dataDirectory();
-if (!placed.holdsData() || !placed.writtenOn().equals(Optional.of(self))) {
-lockUnchanged(plan.disk(), plan.seen());
-data.completePlacing(self);
-}
-finish(record.cluster(), Optional.empty());
-} else {
-lockUnchanged(plan.disk(), plan.seen());
-if (group.observe().dataDirectory().holdsData()) {
-saveReplaced(group.requireMayBegin());
-}
-place(record, Claim.in(plan.seen()), self);
-}
-return record.cluster();
-}
+        InstanceId self = plan.seen().self().id();
+        if (plan.step().placed()) {
+            DataDirectory placed = plan.seen().dataDirectory();
+            if (!placed.holdsData() || !placed.writtenOn().equals(Optional.of(self))) {
+                lockUnchanged(plan.disk(), plan.seen());
+                data.completePlacing(self);
+            }
+            finish(record.cluster(), Optional.empty());
+        } else {
+            lockUnchanged(plan.disk(), plan.seen());
+            if (group.observe().dataDirectory().holdsData()) {
+                saveReplaced(group.requireMayBegin());
+            }
+            place(record, Claim.in(plan.seen()), self);
+        }
+        return record.cluster();
+    }
 
-/** Takes the lock, and fails if another run has gone on with the restore since the plan. */
-private void lockUnchanged(Traces planned, Observation seen) throws CommandFailed, IOException {
-takeLock();
-Traces now = data.traces(seen, ports.machine());
-if (!now.record().equals(planned.record()) || !now.prepared().equals(planned.prepared())) {
-throw new CommandFailed(ExitCode.REFUSED,
-"another run on this node has ended that restore meanwhile, or has gone on with it. This run has changed nothing",
-Fix.of("see whether the cluster serves", OwnCommand.STATUS));
-}
-}
+    /** Takes the lock, and fails if another run has gone on with the restore since the plan. */
+    private void lockUnchanged(Traces planned, Observation seen) throws CommandFailed, IOException {
+        takeLock();
+        Traces now = data.traces(seen, ports.machine());
+        if (!now.record().equals(planned.record()) || !now.prepared().equals(planned.prepared())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "another run on this node has ended that restore meanwhile, or has gone on with it. This run has changed nothing",
+                    Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+        }
+    }
 
-private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
+    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
         if (!request.confirmed()
                 && !ports.operator()
                         .confirm("Replace the data of group "
@@ -309,16 +311,17 @@ private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOExceptio
         GroupWatch.requireUnchanged(choice.overtaking(plan.data(), () -> NodeData.running(ports, seen))
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
-        Claim claim = new Claim(choice.limit(plan.data()), choice.wanted(plan.data()), gate.admit(choice, plan.data(), seen));
-// The data and its record stay if the tag fails, because AWS may have applied it.
-RestoreRecord record = data.begin(plan, course);
-ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
-fencing.claim(record, claim, seen);
-place(record, claim, seen.self().id());
-return record.cluster();
-}
+        Claim claim =
+                new Claim(choice.limit(plan.data()), choice.wanted(plan.data()), gate.admit(choice, plan.data(), seen));
+        // The data and its record stay if the tag fails, because AWS may have applied it.
+        RestoreRecord record = data.begin(plan, course);
+        ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
+        fencing.claim(record, claim, seen);
+        place(record, claim, seen.self().id());
+        return record.cluster();
+    }
 
-/** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
+    /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
     private void saveReplaced(Observation seen) throws CommandFailed, IOException {
         Optional<Address> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
@@ -332,24 +335,24 @@ return record.cluster();
     }
 
     private void place(RestoreRecord claimed, Claim claim, InstanceId self) throws CommandFailed, IOException {
-RestoreRecord record = data.setOldAside(claimed, ports);
-fencing.await(record, claim);
-gate.beforePlacing(record.cluster(), claim.recovery());
-data.putInPlace(record, self, ports.machine());
-ports.operator().say("The restored data is in place; etcd starts with it now");
-finish(record.cluster(), claim.recovery());
-}
+        RestoreRecord record = data.setOldAside(claimed, ports);
+        fencing.await(record, claim);
+        gate.beforePlacing(record.cluster(), claim.recovery());
+        data.putInPlace(record, self, ports.machine());
+        ports.operator().say("The restored data is in place; etcd starts with it now");
+        finish(record.cluster(), claim.recovery());
+    }
 
-private void takeLock() throws CommandFailed, IOException {
-Supplier<Duration> waited = ports.machine().stopwatch();
+    private void takeLock() throws CommandFailed, IOException {
+        Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
             group.pause(waited.get(), Problem.of(Describe.LOCKED_OUT));
         }
     }
 
     private void finish(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
-// From here on etcd's unit may start it.
-ports.machine().unlock();
+        // From here on etcd's unit may start it.
+        ports.machine().unlock();
         Supplier<Duration> waited = ports.machine().stopwatch();
         boolean reminded = false;
         Observation seen = group.observe();

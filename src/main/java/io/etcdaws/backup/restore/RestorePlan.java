@@ -1,12 +1,10 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.course.NextStep;
-import io.etcdaws.model.Observation;
 import io.etcdaws.backup.rules.course.Traces;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.Observation;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -28,18 +26,20 @@ public sealed interface RestorePlan {
      *
      * @param disk what the step was decided from, together with {@code seen}
      */
-record Finish(NextStep.Resume step, Traces disk, Observation seen) implements RestorePlan {
-@Override
-public List<String> lines() {
-return List.of("Finishing the interrupted restore with the data that it had read. To restore other data afterwards, use --replace");
-}
-}
+    record Finish(NextStep.Resume step, Traces disk, Observation seen) implements RestorePlan {
+        @Override
+        public List<String> lines() {
+            return List.of(
+                    "Finishing the interrupted restore with the data that it had read. To restore other data afterwards, use --replace");
+        }
+    }
 
-/** Takes back a restore that was interrupted while it was being cancelled. */
-record Cancel(NextStep.Cancel step, Traces disk, Observation seen) implements RestorePlan {
-@Override
-public List<String> lines() {
-return List.of("Cancelling the interrupted restore, as it had begun to do. This node gets its old data back");
-}
-}
+    /** Takes back a restore that was interrupted while it was being cancelled. */
+    record Cancel(NextStep.Cancel step, Traces disk, Observation seen) implements RestorePlan {
+        @Override
+        public List<String> lines() {
+            return List.of(
+                    "Cancelling the interrupted restore, as it had begun to do. This node gets its old data back");
+        }
+    }
 }

@@ -44,8 +44,13 @@ record RestorePlanner(
                 seen,
                 request.call(),
                 !request.confirmed(),
-                data.traces(seen, ports.machine()).record().filter(it -> it.wentBackFor(request.call())).isPresent());
-        NodeData nodes = ports.operator().progress("Examining the data of the nodes").during(() -> new NodeData(ports, tool, data, workspace, seen));
+                data.traces(seen, ports.machine())
+                        .record()
+                        .filter(it -> it.wentBackFor(request.call()))
+                        .isPresent());
+        NodeData nodes = ports.operator()
+                .progress("Examining the data of the nodes")
+                .during(() -> new NodeData(ports, tool, data, workspace, seen));
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
         boolean isElsewhere = request.location().isPresent();
         Chooser origin = isElsewhere ? search.withoutGroup() : search.inGroup(nodes, terms);

@@ -1,20 +1,13 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.course.Claim;
 import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.model.DataDirectory;
-import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.model.Observation;
 import io.etcdaws.backup.rules.course.RequestedData;
 import io.etcdaws.backup.rules.course.RestoreRecord;
-import java.util.stream.Stream;
 import io.etcdaws.backup.rules.course.Traces;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
@@ -23,14 +16,13 @@ import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.OldDatabases;
 import io.etcdaws.platform.datadir.ReplaceableData;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -38,6 +30,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** etcd's data on this node while a snapshot is restored: the new data is made beside the old, so that only renames are left. */
 final class RestoredData {
@@ -52,16 +45,16 @@ final class RestoredData {
 
     private final Path directory;
     private final ReplaceableData etcdData;
-private final RecordFile recordFile;
-private final OldNotes oldNotes;
+    private final RecordFile recordFile;
+    private final OldNotes oldNotes;
 
     private boolean created;
 
     RestoredData(Path directory, ReplaceableData etcdData) {
         this.directory = directory.toAbsolutePath().normalize();
         this.etcdData = etcdData;
-this.recordFile = new RecordFile(this.directory.resolve(WORK));
-this.oldNotes = new OldNotes(this.directory.resolve(WORK));
+        this.recordFile = new RecordFile(this.directory.resolve(WORK));
+        this.oldNotes = new OldNotes(this.directory.resolve(WORK));
     }
 
     Workspace workspace() {
@@ -83,10 +76,10 @@ this.oldNotes = new OldNotes(this.directory.resolve(WORK));
     }
 
     private Path preparedDirectory() {
-return directory.resolve(WORK).resolve("data");
-}
+        return directory.resolve(WORK).resolve("data");
+    }
 
-/** Deletes the directory if this run has created it and put nothing into it. */
+    /** Deletes the directory if this run has created it and put nothing into it. */
     void deleteIfUnused() throws IOException {
         try {
             if (created) {
@@ -98,53 +91,63 @@ return directory.resolve(WORK).resolve("data");
     }
 
     Traces traces(Observation seen, RestorePorts.Machine machine) throws IOException {
-Optional<ClusterId> prepared = clusterIn(preparedDirectory());
-Optional<ClusterId> present = seen.dataDirectory().cluster().or(() -> clusterIn(directory));
-try {
-Optional<RestoreRecord> record = recordFile.read();
-// After a rollback, an earlier version may have prepared other data beside the record.
-if (record.filter(it -> prepared.stream().allMatch(it.cluster()::equals)).isEmpty()) {
-record = oldNotes.read(prepared, present);
-}
-Optional<Duration> sincePlaced = record.flatMap(it -> it.stage() instanceof RestoreRecord.Placing placing ? Optional.of(placing.age(machine.now(), machine.boot())) : Optional.empty());
-return new Traces(record, false, prepared, present, sincePlaced);
-} catch (RecordFile.Damaged e) {
-return new Traces(Optional.empty(), true, prepared, present, Optional.empty());
-}
-}
+        Optional<ClusterId> prepared = clusterIn(preparedDirectory());
+        Optional<ClusterId> present = seen.dataDirectory().cluster().or(() -> clusterIn(directory));
+        try {
+            Optional<RestoreRecord> record = recordFile.read();
+            // After a rollback, an earlier version may have prepared other data beside the record.
+            if (record.filter(it -> prepared.stream().allMatch(it.cluster()::equals))
+                    .isEmpty()) {
+                record = oldNotes.read(prepared, present);
+            }
+            Optional<Duration> sincePlaced = record.flatMap(it -> it.stage() instanceof RestoreRecord.Placing placing
+                    ? Optional.of(placing.age(machine.now(), machine.boot()))
+                    : Optional.empty());
+            return new Traces(record, false, prepared, present, sincePlaced);
+        } catch (RecordFile.Damaged e) {
+            return new Traces(Optional.empty(), true, prepared, present, Optional.empty());
+        }
+    }
 
-/** The restore itself writes etcd's files, so their times say nothing. */
-RequestedData requested(Restore.Request request) throws IOException {
-Path file = Path.of(request.call().source());
-boolean isGivenFile = Files.isRegularFile(file) && !file.toAbsolutePath().normalize().startsWith(directory);
-return new RequestedData(request.call().data(), request.typed(), isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty());
-}
+    /** The restore itself writes etcd's files, so their times say nothing. */
+    RequestedData requested(Restore.Request request) throws IOException {
+        Path file = Path.of(request.call().source());
+        boolean isGivenFile =
+                Files.isRegularFile(file) && !file.toAbsolutePath().normalize().startsWith(directory);
+        return new RequestedData(
+                request.call().data(),
+                request.typed(),
+                isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty());
+    }
 
-/** Takes over a prepared data directory, so that a later run can finish the restore. No record ever stands beside other data. */
-RestoreRecord begin(RestorePlan.Begin plan, Course course) throws IOException {
-RestoreRecord record = new RestoreRecord(
-clusterIn(plan.directory()).orElseThrow(() -> new IOException("the restored data in " + plan.directory() + " has no cluster id")),
-Optional.of(course.request()),
-plan.choice().intent().terms().goesBack() || !course.call().until().isLatest(),
-plan.choice().ownLimit(plan.data()),
-Optional.empty(),
-new RestoreRecord.Claiming());
-discardPrepared();
-store(record);
-DurableFiles.keep(plan.directory(), preparedDirectory());
-return record;
-}
+    /** Takes over a prepared data directory, so that a later run can finish the restore. No record ever stands beside other data. */
+    RestoreRecord begin(RestorePlan.Begin plan, Course course) throws IOException {
+        RestoreRecord record = new RestoreRecord(
+                clusterIn(plan.directory())
+                        .orElseThrow(() ->
+                                new IOException("the restored data in " + plan.directory() + " has no cluster id")),
+                Optional.of(course.request()),
+                plan.choice().intent().terms().goesBack()
+                        || !course.call().until().isLatest(),
+                plan.choice().ownLimit(plan.data()),
+                Optional.empty(),
+                new RestoreRecord.Claiming());
+        discardPrepared();
+        store(record);
+        DurableFiles.keep(plan.directory(), preparedDirectory());
+        return record;
+    }
 
-void store(RestoreRecord record) throws IOException {
-recordFile.write(record);
-oldNotes.delete();
-}
+    void store(RestoreRecord record) throws IOException {
+        recordFile.write(record);
+        oldNotes.delete();
+    }
 
-private Optional<ClusterId> clusterIn(Path dataDirectory) {
-return clusterOf(dataDirectory.resolve("member").resolve(DATABASE));
-}
+    private Optional<ClusterId> clusterIn(Path dataDirectory) {
+        return clusterOf(dataDirectory.resolve("member").resolve(DATABASE));
+    }
 
-Optional<ClusterId> clusterOf(Path database) {
+    Optional<ClusterId> clusterOf(Path database) {
         return new OldDatabases(directory).clusterOf(database);
     }
 
@@ -168,82 +171,89 @@ Optional<ClusterId> clusterOf(Path database) {
     }
 
     /** Stops etcd, and sets its data aside, if there is any. Returns the record, which then names that data. */
-RestoreRecord setOldAside(RestoreRecord record, RestorePorts ports) throws IOException {
-if (!etcdData.exists()) {
-return record;
-}
-if (!etcdData.endEtcd()) {
-throw new IOException("cannot find the process of etcd; stop etcd on this node, then run the command again");
-}
-// If only a separate log is left, an interrupted run has renamed the rest.
-boolean isRenamed = !Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS);
-Path kept = (isRenamed ? kept(record) : Optional.<Path>empty()).orElseGet(() -> etcdData.placeForOld(ports.machine().now()));
-RestoreRecord keeping = record.keeping(String.valueOf(kept.getFileName()));
-store(keeping);
-etcdData.setAside(kept);
-ports.operator().say("The data that was on this node is kept in " + kept);
-return keeping;
-}
+    RestoreRecord setOldAside(RestoreRecord record, RestorePorts ports) throws IOException {
+        if (!etcdData.exists()) {
+            return record;
+        }
+        if (!etcdData.endEtcd()) {
+            throw new IOException(
+                    "cannot find the process of etcd; stop etcd on this node, then run the command again");
+        }
+        // If only a separate log is left, an interrupted run has renamed the rest.
+        boolean isRenamed = !Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS);
+        Path kept = (isRenamed ? kept(record) : Optional.<Path>empty())
+                .orElseGet(() -> etcdData.placeForOld(ports.machine().now()));
+        RestoreRecord keeping = record.keeping(String.valueOf(kept.getFileName()));
+        store(keeping);
+        etcdData.setAside(kept);
+        ports.operator().say("The data that was on this node is kept in " + kept);
+        return keeping;
+    }
 
-private Optional<Path> kept(RestoreRecord record) {
-return record.kept().map(directory::resolve).filter(Files::exists);
-}
+    private Optional<Path> kept(RestoreRecord record) {
+        return record.kept().map(directory::resolve).filter(Files::exists);
+    }
 
-/** The old data of this node, if a limit applies to it. Without its name in the record, it is the last data that was set aside. */
-Optional<DataVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
-Path database = Stream.concat(kept(record).map(it -> it.resolve(DATABASE)).stream(), oldDatabases().stream())
-.filter(Files::exists).findFirst().orElse(null);
-if (database == null) {
-return Optional.empty();
-}
-Optional<ClusterId> cluster = clusterOf(database);
-if (Course.limits(record, claim).noneMatch(it -> cluster.equals(Optional.of(it.cluster())))) {
-return Optional.empty();
-}
-try {
-return Optional.of(new DataVersion(cluster, tool.revision(database.toString(), database), Files.getLastModifiedTime(database).toInstant()));
-} catch (DamagedSnapshot e) {
-return Optional.empty(); // The plan has skipped it.
-}
-}
+    /** The old data of this node, if a limit applies to it. Without its name in the record, it is the last data that was set aside. */
+    Optional<DataVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
+        Path database = Stream.concat(kept(record).map(it -> it.resolve(DATABASE)).stream(), oldDatabases().stream())
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(null);
+        if (database == null) {
+            return Optional.empty();
+        }
+        Optional<ClusterId> cluster = clusterOf(database);
+        if (Course.limits(record, claim).noneMatch(it -> cluster.equals(Optional.of(it.cluster())))) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new DataVersion(
+                    cluster,
+                    tool.revision(database.toString(), database),
+                    Files.getLastModifiedTime(database).toInstant()));
+        } catch (DamagedSnapshot e) {
+            return Optional.empty(); // The plan has skipped it.
+        }
+    }
 
-/** Puts the data back that this restore has set aside, if any. Its note stays as it is, because the data may be a copy. */
-void putBack(RestoreRecord record) throws IOException {
-Optional<Path> kept = kept(record);
-if (kept.isPresent()) {
-etcdData.adopt(kept.get());
-}
-etcdData.moveLogIntoPlace();
-}
+    /** Puts the data back that this restore has set aside, if any. Its note stays as it is, because the data may be a copy. */
+    void putBack(RestoreRecord record) throws IOException {
+        Optional<Path> kept = kept(record);
+        if (kept.isPresent()) {
+            etcdData.adopt(kept.get());
+        }
+        etcdData.moveLogIntoPlace();
+    }
 
-void putInPlace(RestoreRecord record, InstanceId self, RestorePorts.Machine machine) throws IOException {
-store(record.at(new RestoreRecord.Placing(machine.now(), machine.boot())));
-etcdData.adopt(preparedDirectory().resolve("member"));
-completePlacing(self);
-}
+    void putInPlace(RestoreRecord record, InstanceId self, RestorePorts.Machine machine) throws IOException {
+        store(record.at(new RestoreRecord.Placing(machine.now(), machine.boot())));
+        etcdData.adopt(preparedDirectory().resolve("member"));
+        completePlacing(self);
+    }
 
-/** The steps after the rename. They can be repeated. */
-void completePlacing(InstanceId self) throws IOException {
-etcdData.moveLogIntoPlace();
-etcdData.claim(self);
-}
+    /** The steps after the rename. They can be repeated. */
+    void completePlacing(InstanceId self) throws IOException {
+        etcdData.moveLogIntoPlace();
+        etcdData.claim(self);
+    }
 
-/** Deletes what was only made for the restore, the record last. The workspaces of other runs stay, and so does a later restore. */
-void cleanUp(ClusterId restored) throws IOException {
-if (clusterIn(preparedDirectory()).stream().allMatch(restored::equals)) {
-discardPrepared();
-oldNotes.delete();
-recordFile.delete();
-}
-}
+    /** Deletes what was only made for the restore, the record last. The workspaces of other runs stay, and so does a later restore. */
+    void cleanUp(ClusterId restored) throws IOException {
+        if (clusterIn(preparedDirectory()).stream().allMatch(restored::equals)) {
+            discardPrepared();
+            oldNotes.delete();
+            recordFile.delete();
+        }
+    }
 
-/** In one step, because half of the data would pass for all of it. */
-private void discardPrepared() throws IOException {
-Path trash = preparedDirectory().resolveSibling("discarded");
-ScratchDirectory.deleteTree(trash);
-if (Files.exists(preparedDirectory())) {
-DurableFiles.rename(preparedDirectory(), trash);
-ScratchDirectory.deleteTree(trash);
-}
-}
+    /** In one step, because half of the data would pass for all of it. */
+    private void discardPrepared() throws IOException {
+        Path trash = preparedDirectory().resolveSibling("discarded");
+        ScratchDirectory.deleteTree(trash);
+        if (Files.exists(preparedDirectory())) {
+            DurableFiles.rename(preparedDirectory(), trash);
+            ScratchDirectory.deleteTree(trash);
+        }
+    }
 }

@@ -1,17 +1,16 @@
 package io.etcdaws.backup.restore;
 
-import java.util.ArrayList;
-import io.etcdaws.backup.rules.restore.Finding;
-import io.etcdaws.sandbox.aws.Refusal;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.FromStandardInput;
 import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.rules.restore.Loss;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.NodeLosses;
+import io.etcdaws.backup.rules.restore.Refusal;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.backup.snapshot.BackupUrl;
@@ -35,41 +34,45 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /** Resolves a request into an {@link Intent}, and into the places in which a {@link Chooser} looks for its data. */
 final class Search {
-private static final String DATA = ".db.gz";
+    private static final String DATA = ".db.gz";
 
-private final RestorePorts ports;
-private final Workspace workspace;
-private final Restore.Request request;
-private final List<PatientStore> stores = new ArrayList<>();
-private Optional<Backup> ownBackup = Optional.empty();
+    private final RestorePorts ports;
+    private final Workspace workspace;
+    private final Restore.Request request;
+    private final List<PatientStore> stores = new ArrayList<>();
+    private Optional<Backup> ownBackup = Optional.empty();
 
-Search(RestorePorts ports, Workspace workspace, Restore.Request request) {
-this.ports = ports;
-this.workspace = workspace;
-this.request = request;
-}
+    Search(RestorePorts ports, Workspace workspace, Restore.Request request) {
+        this.ports = ports;
+        this.workspace = workspace;
+        this.request = request;
+    }
 
-private Optional<Backup> ownBackup(Observation seen) {
-ownBackup = ownBackup.or(() -> ports.stores().snapshots(seen).map(Snapshots::group)
-.map(group -> new Backup(Snapshots.of(patient(group.store()), group.name()), ports.operator()::progress)));
-return ownBackup;
-}
+    private Optional<Backup> ownBackup(Observation seen) {
+        ownBackup = ownBackup.or(() -> ports.stores()
+                .snapshots(seen)
+                .map(Snapshots::group)
+                .map(group ->
+                        new Backup(Snapshots.of(patient(group.store()), group.name()), ports.operator()::progress)));
+        return ownBackup;
+    }
 
-private SnapshotStore patient(SnapshotStore store) {
-PatientStore patient = new PatientStore(store, ports.operator()::warn);
-stores.add(patient);
-return patient;
-}
+    private SnapshotStore patient(SnapshotStore store) {
+        PatientStore patient = new PatientStore(store, ports.operator()::warn);
+        stores.add(patient);
+        return patient;
+    }
 
-private List<Finding.StoreFault> faults() {
-return stores.stream().flatMap(it -> it.fault().stream()).toList();
-}
+    private List<Finding.StoreFault> faults() {
+        return stores.stream().flatMap(it -> it.fault().stream()).toList();
+    }
 
     /** In the backup of the group, and on its nodes. */
     Chooser inGroup(NodeData nodes, Terms terms) throws CommandFailed, IOException {
@@ -124,7 +127,8 @@ return stores.stream().flatMap(it -> it.fault().stream()).toList();
     /** In a file, in standard input, or at a URL: of a file, of a group, or of a location that holds one group. */
     Chooser withoutGroup() throws CommandFailed, IOException {
         Terms terms = new Terms(request.call(), !request.confirmed(), false);
-        Optional<BackupUrl> url = request.location().map(it -> new BackupUrl(it, location -> patient(ports.stores().store(location))));
+        Optional<BackupUrl> url = request.location()
+                .map(it -> new BackupUrl(it, location -> patient(ports.stores().store(location))));
         Optional<Source> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
         if (file.isPresent()) {
             return new Chooser(
@@ -145,7 +149,10 @@ return stores.stream().flatMap(it -> it.fault().stream()).toList();
                 workspace,
                 Intent.of(until, terms),
                 new Chooser.Places(
-                        Optional.of(new BackupInventory(backup)), Optional.of(group.name()), Optional.empty(), this::faults),
+                        Optional.of(new BackupInventory(backup)),
+                        Optional.of(group.name()),
+                        Optional.empty(),
+                        this::faults),
                 List.of());
         chooser.add(lostFiles(terms, Optional.empty()));
         return chooser;
@@ -155,10 +162,13 @@ return stores.stream().flatMap(it -> it.fault().stream()).toList();
     private Moment resolve(Backup backup, Optional<ChangeSource.Confirmed> serving, RestoreCall again)
             throws IOException, CommandFailed {
         try {
-return backup.resolve(request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
-} catch (CommandFailed e) {
-throw faults().stream().anyMatch(Finding.StoreFault::passing) ? new CommandFailed(e.exitCode(), e.problem().text(), Refusal.toRepeat(again)) : e;
-}
+            return backup.resolve(
+                    request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
+        } catch (CommandFailed e) {
+            throw faults().stream().anyMatch(Finding.StoreFault::passing)
+                    ? new CommandFailed(e.exitCode(), e.problem().text(), Refusal.toRepeat(again))
+                    : e;
+        }
     }
 
     /** Older data must not pass for the latest if newer files were deleted, unless the operator agrees. */
@@ -237,9 +247,13 @@ throw faults().stream().anyMatch(Finding.StoreFault::passing) ? new CommandFaile
     /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
     private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
         Optional<Backup> backup = ownBackup(seen);
-Optional<Snapshot> found = backup.isEmpty() ? Optional.empty() : backup.get().find(id);
-return found.map(it -> Source.stored(BackupInventory.candidateOf(it), it, backup.orElseThrow().files()))
-.orElseThrow(() -> new CommandFailed(
+        Optional<Snapshot> found =
+                backup.isEmpty() ? Optional.empty() : backup.get().find(id);
+        return found.map(it -> Source.stored(
+                        BackupInventory.candidateOf(it),
+                        it,
+                        backup.orElseThrow().files()))
+                .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
                         "there is no snapshot " + id,
                         Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)));

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.model.Describe;
+import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;

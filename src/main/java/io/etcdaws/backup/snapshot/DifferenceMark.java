@@ -2,18 +2,19 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.model.DataDirectory;
 import java.io.IOException;
+
 /** The file in the store that tells a restore on another node that a member's data was proven to differ. It is never deleted. */
 public record DifferenceMark(StoredGroup group, DataDirectory.Identity of) {
-public boolean exists() throws IOException {
-return group.store().has(name());
-}
+    public boolean exists() throws IOException {
+        return group.store().has(name());
+    }
 
-public void write() throws IOException {
-group.store().writeText(name(), "the data of member " + of.member() + " differs from that of the majority\n");
-}
+    public void write() throws IOException {
+        group.store().writeText(name(), "the data of member " + of.member() + " differs from that of the majority\n");
+    }
 
-/** Earlier versions do not look there. */
-private String name() {
-return "@differs/" + group.directory() + of.cluster() + "/" + of.member() + ".txt";
-}
+    /** Earlier versions do not look there. */
+    private String name() {
+        return "@differs/" + group.directory() + of.cluster() + "/" + of.member() + ".txt";
+    }
 }

@@ -35,7 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Compares this node's member with the others, see {@link Findings}, and ends a {@link CorruptAlarm}. */
-public record CompareJob(JobParts parts, WitnessStore store, VerdictStore verdicts, Interventions interventions, Consumer<Agreement> listener)
+public record CompareJob(
+        JobParts parts,
+        WitnessStore store,
+        VerdictStore verdicts,
+        Interventions interventions,
+        Consumer<Agreement> listener)
         implements Job<CompareJob.State> {
     private static final Logger log = LoggerFactory.getLogger(CompareJob.class);
 
@@ -136,7 +141,7 @@ public record CompareJob(JobParts parts, WitnessStore store, VerdictStore verdic
                             seen, end, () -> EtcdException.await(parts.client().endCorrupt(parts.own(seen), named))));
         }
         Findings after = before.after(comparison, seen.now());
-keep(after.agreement());
+        keep(after.agreement());
         after.lasting().filter(it -> !stored.equals(Optional.of(it))).ifPresent(this::store);
         boolean decides = comparison.showsDifference() || !comparison.majority().isEmpty();
         logResult(comparison, after, known.decided() && !decides);
@@ -148,14 +153,16 @@ keep(after.agreement());
     }
 
     private void keep(Agreement verdict) {
-try {
-verdicts.keepVerdict(verdict);
-} catch (IOException e) {
-log.warn("cannot note the result of the comparison in etcd's data directory, so a restore will not know it: {}", FileErrors.describe(e));
-}
-}
+        try {
+            verdicts.keepVerdict(verdict);
+        } catch (IOException e) {
+            log.warn(
+                    "cannot note the result of the comparison in etcd's data directory, so a restore will not know it: {}",
+                    FileErrors.describe(e));
+        }
+    }
 
-/** A full disk must not cost the verdict. */
+    /** A full disk must not cost the verdict. */
     private void store(Witnesses witnesses) {
         try {
             store.write(witnesses);

@@ -2,7 +2,8 @@ package io.etcdaws.membership.compare;
 
 import io.etcdaws.model.Agreement;
 import java.io.IOException;
+
 /** Keeps the verdict about this node's data with that data, for the next process and for a restore. Blocks. */
 public interface VerdictStore {
-void keepVerdict(Agreement verdict) throws IOException;
+    void keepVerdict(Agreement verdict) throws IOException;
 }

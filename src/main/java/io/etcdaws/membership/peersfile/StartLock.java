@@ -53,8 +53,8 @@ public final class StartLock {
     }
 
     /** Takes the lock if no other process has it. Fails if the file cannot be opened or locked. */
-public synchronized boolean tryTake() throws IOException {
-if (held != null) {
+    public synchronized boolean tryTake() throws IOException {
+        if (held != null) {
             return true;
         }
         if (!HELD_HERE.add(path)) {
@@ -62,17 +62,19 @@ if (held != null) {
         }
         try {
             FileChannel channel = open();
-try {
-held = isLocked(channel) ? null : channel;
-return held != null;
-} finally {
-if (held == null) {
-channel.close();
-}
-}
-} catch (IOException e) {
-throw new IOException("cannot lock " + path + " (" + FileErrors.reason(e) + "). The user "
-+ System.getProperty("user.name") + " must be able to create and write that file", e);
+            try {
+                held = isLocked(channel) ? null : channel;
+                return held != null;
+            } finally {
+                if (held == null) {
+                    channel.close();
+                }
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot lock " + path + " (" + FileErrors.reason(e) + "). The user "
+                            + System.getProperty("user.name") + " must be able to create and write that file",
+                    e);
         } finally {
             if (held == null) {
                 HELD_HERE.remove(path);
@@ -82,10 +84,11 @@ throw new IOException("cannot lock " + path + " (" + FileErrors.reason(e) + "). 
 
     private FileChannel open() throws IOException {
         Path real = Links.resolve(path);
-FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
-try { FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
+        try {
+            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             giveToOwnerOfDirectory(real);
-allowStart(Instant.EPOCH);
+            allowStart(Instant.EPOCH);
             return channel;
         } catch (FileAlreadyExistsException e) {
             // A pipe would block if it were opened only for writing.
@@ -94,15 +97,16 @@ allowStart(Instant.EPOCH);
     }
 
     /** The user of etcd needs the file, too, even if root was first. That user may have put a link here. */
-private void giveToOwnerOfDirectory(Path file) {
-try {
-Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS).setOwner(Files.getOwner(path.resolveSibling(".")));
-} catch (IOException e) {
-// Only root may give a file away. The lock works all the same.
-}
-}
+    private void giveToOwnerOfDirectory(Path file) {
+        try {
+            Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(Files.getOwner(path.resolveSibling(".")));
+        } catch (IOException e) {
+            // Only root may give a file away. The lock works all the same.
+        }
+    }
 
-private static boolean isLocked(FileChannel channel) throws IOException {
+    private static boolean isLocked(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
             return lock == null;

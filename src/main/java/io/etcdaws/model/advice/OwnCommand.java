@@ -35,9 +35,9 @@ public final class OwnCommand {
     public static final ShellCommand RESTORE_LATEST = own("snapshot restore latest");
 
     /** It takes the best data that it can read. A node that has newer data still cancels it. */
-public static final ShellCommand RESTORE_WHAT_IS_LEFT = own("snapshot restore latest --accept-data-loss");
+    public static final ShellCommand RESTORE_WHAT_IS_LEFT = own("snapshot restore latest --accept-data-loss");
 
-private OwnCommand() {}
+    private OwnCommand() {}
 
     public static ShellCommand forceEmptyCluster(String lostCluster) {
         return own("--once --force-empty-cluster", lostCluster);

@@ -111,7 +111,10 @@ public final class EtcdData implements ReplaceableData {
     }
 
     private Inspection found(Content content, Optional<Identity> identity) {
-        return new Inspection(withNote(new DataDirectory(content, identity, Optional.empty())).differing(new DifferenceNote(member).exists()), Optional.empty());
+        return new Inspection(
+                withNote(new DataDirectory(content, identity, Optional.empty()))
+                        .differing(new DifferenceNote(member).exists()),
+                Optional.empty());
     }
 
     private Inspection foundNothing() {
@@ -210,17 +213,17 @@ public final class EtcdData implements ReplaceableData {
     }
 
     /** Keeps the verdict of a comparison with the data, unless it is about other data, or has decided nothing. */
-public void keepVerdict(Agreement verdict) throws IOException {
-DifferenceNote note = new DifferenceNote(member);
-Identity own = WriteAheadLog.in(log).identity().orElse(null);
-if (own != null && verdict.differs(own) && !note.exists()) {
-note.write(verdict.evidence());
-} else if (own != null && verdict.about(own) == Agreement.Verdict.AGREES && note.exists()) {
-note.delete();
-}
-}
+    public void keepVerdict(Agreement verdict) throws IOException {
+        DifferenceNote note = new DifferenceNote(member);
+        Identity own = WriteAheadLog.in(log).identity().orElse(null);
+        if (own != null && verdict.differs(own) && !note.exists()) {
+            note.write(verdict.evidence());
+        } else if (own != null && verdict.about(own) == Agreement.Verdict.AGREES && note.exists()) {
+            note.delete();
+        }
+    }
 
-public DataFiles files() {
+    public DataFiles files() {
         return new DataFiles(member, log);
     }
 
@@ -284,56 +287,58 @@ public DataFiles files() {
     }
 
     @Override
-public boolean exists() throws IOException {
-return Files.exists(member, LinkOption.NOFOLLOW_LINKS) || !WriteAheadLog.in(log).isEmpty();
-}
+    public boolean exists() throws IOException {
+        return Files.exists(member, LinkOption.NOFOLLOW_LINKS)
+                || !WriteAheadLog.in(log).isEmpty();
+    }
 
-@Override
-public Path placeForOld(Instant now) {
-return path.resolve(MEMBER + ".old-" + DATED.format(now));
-}
+    @Override
+    public Path placeForOld(Instant now) {
+        return path.resolve(MEMBER + ".old-" + DATED.format(now));
+    }
 
-/** Returns the new path. */
-public Path setAside(Instant now) throws IOException {
-Path kept = placeForOld(now);
-setAside(kept);
-return kept;
-}
+    /** Returns the new path. */
+    public Path setAside(Instant now) throws IOException {
+        Path kept = placeForOld(now);
+        setAside(kept);
+        return kept;
+    }
 
-@Override
-public void setAside(Path kept) throws IOException {
+    @Override
+    public void setAside(Path kept) throws IOException {
         if (isInUse()) {
             throw new IOException("etcd is using it. Stop etcd first");
         }
         // etcd empties a separate log directory when it starts without data, so the log goes with the data.
         boolean separate = hasSeparateLog() && !WriteAheadLog.in(log).isEmpty();
         boolean hasMember = Files.exists(member, LinkOption.NOFOLLOW_LINKS);
-if (separate) {
-LogFiles.copy(log, (hasMember ? member : kept).resolve(WAL));
-}
-if (hasMember) {
+        if (separate) {
+            LogFiles.copy(log, (hasMember ? member : kept).resolve(WAL));
+        }
+        if (hasMember) {
             DurableFiles.rename(member, kept);
         }
         if (separate) {
-            LogFiles.delete(log); }
+            LogFiles.delete(log);
+        }
     }
 
     @Override
     public void adopt(Path prepared) throws IOException {
         if (exists()) {
-throw new IOException(member + " or its log exists; an etcd has started meanwhile");
-}
-DurableFiles.rename(prepared, member);
-}
+            throw new IOException(member + " or its log exists; an etcd has started meanwhile");
+        }
+        DurableFiles.rename(prepared, member);
+    }
 
-@Override
-public void moveLogIntoPlace() throws IOException {
-if (hasSeparateLog()) {
-LogFiles.move(member.resolve(WAL), log);
-}
-}
+    @Override
+    public void moveLogIntoPlace() throws IOException {
+        if (hasSeparateLog()) {
+            LogFiles.move(member.resolve(WAL), log);
+        }
+    }
 
-private boolean hasSeparateLog() {
+    private boolean hasSeparateLog() {
         return !log.startsWith(member);
     }
 }

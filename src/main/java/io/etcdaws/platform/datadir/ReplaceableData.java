@@ -18,24 +18,24 @@ public interface ReplaceableData {
     boolean endEtcd() throws IOException;
 
     /** Whether any part of the data is there. */
-boolean exists() throws IOException;
+    boolean exists() throws IOException;
 
-/** The directory for data that is set aside at this time. */
-Path placeForOld(Instant now);
+    /** The directory for data that is set aside at this time. */
+    Path placeForOld(Instant now);
 
-/**
+    /**
      * Renames the data. Continues an interrupted run.
      *
      * @throws IOException if etcd is running or the rename fails
      */
-void setAside(Path kept) throws IOException;
+    void setAside(Path kept) throws IOException;
 
-/** Puts a member's directory in place that was made elsewhere on the same disk, such as a restored one. */
-void adopt(Path prepared) throws IOException;
+    /** Puts a member's directory in place that was made elsewhere on the same disk, such as a restored one. */
+    void adopt(Path prepared) throws IOException;
 
-/** Follows {@link #adopt}, for a log that has its own directory. Until then, etcd-aws refuses to start the data. Can be repeated. */
-void moveLogIntoPlace() throws IOException;
+    /** Follows {@link #adopt}, for a log that has its own directory. Until then, etcd-aws refuses to start the data. Can be repeated. */
+    void moveLogIntoPlace() throws IOException;
 
-/** Notes beside the data that it belongs to this instance. */
+    /** Notes beside the data that it belongs to this instance. */
     void claim(InstanceId instance);
 }

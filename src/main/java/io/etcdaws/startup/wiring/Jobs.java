@@ -1,6 +1,5 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.membership.compare.VerdictStore;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.jobs.BackupParts;
 import io.etcdaws.backup.jobs.BackupStore;
@@ -27,6 +26,7 @@ import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.maintenance.QuotaJob;
 import io.etcdaws.membership.NoteEntryJob;
 import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.compare.VerdictStore;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.membership.report.Interventions;
@@ -84,7 +84,7 @@ public final class Jobs implements RoundListener {
             Supplier<RestoreAccess> restores,
             OwnDisk disk,
             WitnessStore witnesses,
-VerdictStore verdicts,
+            VerdictStore verdicts,
             EntryStore entries,
             MonotonicClock clock,
             OpenConditions conditions,
@@ -100,7 +100,9 @@ VerdictStore verdicts,
             new Entry<>("restorable", RestorableJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
             new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
-            new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),
+            new Entry<>(
+                    "compare",
+                    it -> new CompareJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
             new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
             new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),

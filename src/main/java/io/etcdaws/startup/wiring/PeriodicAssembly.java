@@ -159,7 +159,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                 () -> new SessionAccess(Session.within(system, settings, new RestoreCommand(), Commands.ALL)),
                 new DatabaseDirectory(settings.dataDirectory().path()),
                 new WitnessFile(settings.peersFile().path()),
-settings.dataDirectory().data()::keepVerdict,
+                settings.dataDirectory().data()::keepVerdict,
                 new EntryFile(
                         settings.peersFile().path(),
                         settings.dataDirectory().data().files()),

@@ -1,85 +1,90 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.model.Agreement;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.model.DataDirectory;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.Samples;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.platform.CommandFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** The last member has revision 35, and was found to differ. The backup ends at revision 30. */
 class DifferingDataTest {
-private static final RestoreCall LATEST = RestoreCall.of("latest");
-private static final DataDirectory.Identity OWN = new DataDirectory.Identity(Samples.A.id(), Samples.CLUSTER);
+    private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final DataDirectory.Identity OWN = new DataDirectory.Identity(Samples.A.id(), Samples.CLUSTER);
 
-@TempDir
-Path directory = Path.of("unset");
+    @TempDir
+    Path directory = Path.of("unset");
 
-private NodeWithKeys nodeWith(BackupCase backup) throws IOException {
-NodeWithKeys node = new NodeWithKeys(directory, false, backup.create(directory.resolve("store")));
-node.createData();
-node.data.keepVerdict(verdict(Agreement.Verdict.PROVEN_TO_DIFFER));
-return node;
-}
+    private NodeWithKeys nodeWith(BackupCase backup) throws IOException {
+        NodeWithKeys node = new NodeWithKeys(directory, false, backup.create(directory.resolve("store")));
+        node.createData();
+        node.data.keepVerdict(verdict(Agreement.Verdict.PROVEN_TO_DIFFER));
+        return node;
+    }
 
-private static Agreement verdict(Agreement.Verdict verdict) {
-return new Agreement(verdict, Optional.of(OWN), Optional.empty(), List.of());
-}
+    private static Agreement verdict(Agreement.Verdict verdict) {
+        return new Agreement(verdict, Optional.of(OWN), Optional.empty(), List.of());
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void latestRefusesItAndOffersTheBackup(boolean isSetAside) throws Exception {
-NodeWithKeys node = nodeWith(BackupCase.INTACT);
-if (isSetAside) {
-node.data.setAside(Samples.T0);
-}
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void latestRefusesItAndOffersTheBackup(boolean isSetAside) throws Exception {
+        NodeWithKeys node = nodeWith(BackupCase.INTACT);
+        if (isSetAside) {
+            node.data.setAside(Samples.T0);
+        }
 
-node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""))), "");
+        node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""))), "");
 
-node.assertServes(30);
-}
+        node.assertServes(30);
+    }
 
-@Test
-void anAcceptedLossTakesTheBackup() throws Exception {
-NodeWithKeys node = nodeWith(BackupCase.INTACT);
+    @Test
+    void anAcceptedLossTakesTheBackup() throws Exception {
+        NodeWithKeys node = nodeWith(BackupCase.INTACT);
 
-node.restore(LATEST.acceptingLoss(true), "");
+        node.restore(LATEST.acceptingLoss(true), "");
 
-node.assertServes(30);
-}
+        node.assertServes(30);
+    }
 
-@Test
-void theOnlyCopyIsRestoredByNameWithAWarning() throws Exception {
-NodeWithKeys node = nodeWith(BackupCase.EMPTY);
+    @Test
+    void theOnlyCopyIsRestoredByNameWithAWarning() throws Exception {
+        NodeWithKeys node = nodeWith(BackupCase.EMPTY);
 
-node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST.acceptingLoss(true), ""))), "");
+        node.restore(
+                Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST.acceptingLoss(true), ""))), "");
 
-node.assertServes(35);
-assertTrue(node.said.contains("This data is suspect"), node.said);
-assertFalse(node.data.inspect().directory().differs());
-}
+        node.assertServes(35);
+        assertTrue(node.said.contains("This data is suspect"), node.said);
+        assertFalse(node.data.inspect().directory().differs());
+    }
 
-@Test
-void aNewProcessKeepsItOutOfTheBackupUntilItAgreesAgain() throws Exception {
-NodeWithKeys node = nodeWith(BackupCase.INTACT);
-node.data.keepVerdict(verdict(Agreement.Verdict.UNKNOWN));
-assertEquals(Agreement.Verdict.DIFFERS, Agreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
-assertTrue(Provenance.of(node.observe(), Agreement.UNKNOWN).suspect());
+    @Test
+    void aNewProcessKeepsItOutOfTheBackupUntilItAgreesAgain() throws Exception {
+        NodeWithKeys node = nodeWith(BackupCase.INTACT);
+        node.data.keepVerdict(verdict(Agreement.Verdict.UNKNOWN));
+        assertEquals(
+                Agreement.Verdict.DIFFERS,
+                Agreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
+        assertTrue(Provenance.of(node.observe(), Agreement.UNKNOWN).suspect());
 
-node.data.keepVerdict(verdict(Agreement.Verdict.AGREES));
-node.restore(LATEST, "");
+        node.data.keepVerdict(verdict(Agreement.Verdict.AGREES));
+        node.restore(LATEST, "");
 
-node.assertServes(35);
-}
+        node.assertServes(35);
+    }
 }

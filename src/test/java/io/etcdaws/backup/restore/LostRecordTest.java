@@ -1,146 +1,154 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.simulation.etcd.DatabaseImage;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.etcdaws.platform.ExitCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import io.etcdaws.simulation.etcd.MemberFiles;
-import io.etcdaws.platform.datadir.OldDatabases;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.rules.course.RestoreRecord;
-import io.etcdaws.Samples;
-import io.etcdaws.platform.os.ScratchDirectory;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
+import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.OldDatabases;
+import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.MemberFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
 /** A restore goes on although its record, or an answer of AWS, does not tell the truth. */
 class LostRecordTest {
-private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final RestoreCall LATEST = RestoreCall.of("latest");
 
-/** What became of the record. */
-enum Damage {
-EMPTY,
-ONE_WRONG_CHARACTER,
-GONE,
-GONE_WITH_THE_DATA,
-EMPTY_NOTES_OF_AN_EARLIER_VERSION,
-ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION;
+    /** What became of the record. */
+    enum Damage {
+        EMPTY,
+        ONE_WRONG_CHARACTER,
+        GONE,
+        GONE_WITH_THE_DATA,
+        EMPTY_NOTES_OF_AN_EARLIER_VERSION,
+        ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION;
 
-void apply(Path work) throws Exception {
-Path record = work.resolve("record");
-String text = Files.readString(record);
-String request = new RecordFile(work).read().flatMap(RestoreRecord::request).orElseThrow().exact();
-Files.delete(record);
-switch (this) {
-case EMPTY -> Files.createFile(record);
-case ONE_WRONG_CHARACTER -> Files.writeString(record, text.replace("typed l", "typed L"));
-case GONE -> {}
-case GONE_WITH_THE_DATA -> ScratchDirectory.deleteTree(work);
-case ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION -> Files.writeString(work.resolve("request"), request);
-case EMPTY_NOTES_OF_AN_EARLIER_VERSION -> {
-for (String name : List.of("request", "typed", "goes-back", "lost-at")) {
-Files.createFile(work.resolve(name));
-}
-}
-}
-}
-}
+        void apply(Path work) throws Exception {
+            Path record = work.resolve("record");
+            String text = Files.readString(record);
+            String request = new RecordFile(work)
+                    .read()
+                    .flatMap(RestoreRecord::request)
+                    .orElseThrow()
+                    .exact();
+            Files.delete(record);
+            switch (this) {
+                case EMPTY -> Files.createFile(record);
+                case ONE_WRONG_CHARACTER -> Files.writeString(record, text.replace("typed l", "typed L"));
+                case GONE -> {}
+                case GONE_WITH_THE_DATA -> ScratchDirectory.deleteTree(work);
+                case ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION -> Files.writeString(work.resolve("request"), request);
+                case EMPTY_NOTES_OF_AN_EARLIER_VERSION -> {
+                    for (String name : List.of("request", "typed", "goes-back", "lost-at")) {
+                        Files.createFile(work.resolve(name));
+                    }
+                }
+            }
+        }
+    }
 
-@TempDir
-Path directory = Path.of("unset");
+    @TempDir
+    Path directory = Path.of("unset");
 
-private NodeWithKeys interrupted(Command command, boolean afterSettingAside) throws IOException {
-Path disk = Files.createTempDirectory(directory, "disk");
-NodeWithKeys node = new NodeWithKeys(disk, false, BackupCase.WITHOUT_CHANGES.create(disk.resolve("store")));
-node.createData();
-node.killedAfterTagging = !afterSettingAside;
-node.killedAfterSettingAside = afterSettingAside;
-assertThrows(FakePorts.Killed.class, () -> command.runOn(node, false));
-node.killedAfterTagging = false;
-node.killedAfterSettingAside = false;
-return node;
-}
+    private NodeWithKeys interrupted(Command command, boolean afterSettingAside) throws IOException {
+        Path disk = Files.createTempDirectory(directory, "disk");
+        NodeWithKeys node = new NodeWithKeys(disk, false, BackupCase.WITHOUT_CHANGES.create(disk.resolve("store")));
+        node.createData();
+        node.killedAfterTagging = !afterSettingAside;
+        node.killedAfterSettingAside = afterSettingAside;
+        assertThrows(FakePorts.Killed.class, () -> command.runOn(node, false));
+        node.killedAfterTagging = false;
+        node.killedAfterSettingAside = false;
+        return node;
+    }
 
-@ParameterizedTest
-@EnumSource
-void aPlainRestoreFinishes(Damage damage) throws Exception {
-for (boolean afterSettingAside : List.of(false, true)) {
-NodeWithKeys node = interrupted(Command.LATEST, afterSettingAside);
-damage.apply(node.directory.resolve("restoring"));
+    @ParameterizedTest
+    @EnumSource
+    void aPlainRestoreFinishes(Damage damage) throws Exception {
+        for (boolean afterSettingAside : List.of(false, true)) {
+            NodeWithKeys node = interrupted(Command.LATEST, afterSettingAside);
+            damage.apply(node.directory.resolve("restoring"));
 
-Command.LATEST.runOn(node, true);
+            Command.LATEST.runOn(node, true);
 
-node.assertServes(35);
-}
-}
+            node.assertServes(35);
+        }
+    }
 
-@ParameterizedTest
-@EnumSource
-void aCommandThatMayMeanOtherDataNowIsRefusedWithTheCommandForTheDataOfTheFirstRun(Damage damage) throws Exception {
-for (Command command : List.of(Command.RELATIVE_TIME, Command.LAST_SNAPSHOT)) {
-for (boolean afterSettingAside : List.of(false, true)) {
-NodeWithKeys node = interrupted(command, afterSettingAside);
-damage.apply(node.directory.resolve("restoring"));
+    @ParameterizedTest
+    @EnumSource
+    void aCommandThatMayMeanOtherDataNowIsRefusedWithTheCommandForTheDataOfTheFirstRun(Damage damage) throws Exception {
+        for (Command command : List.of(Command.RELATIVE_TIME, Command.LAST_SNAPSHOT)) {
+            for (boolean afterSettingAside : List.of(false, true)) {
+                NodeWithKeys node = interrupted(command, afterSettingAside);
+                damage.apply(node.directory.resolve("restoring"));
 
-node.restore(Advised.by(assertThrows(CommandFailed.class, () -> command.runOn(node, true))), "");
+                node.restore(Advised.by(assertThrows(CommandFailed.class, () -> command.runOn(node, true))), "");
 
-node.assertServes(command.revision);
-}
-}
-}
+                node.assertServes(command.revision);
+            }
+        }
+    }
 
-@ParameterizedTest
-@EnumSource(names = {"GONE", "ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION"})
-void newerWritesAreFoundInOldDataThatNoRecordNames(Damage damage) throws Exception {
-NodeWithKeys node = interrupted(Command.LATEST, true);
-damage.apply(node.directory.resolve("restoring"));
-Path old = new OldDatabases(node.directory).list().get(0).resolve("../..").normalize();
-new MemberFiles(old).write(new DatabaseImage(BackupCase.keysAt(36), 0));
+    @ParameterizedTest
+    @EnumSource(names = {"GONE", "ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION"})
+    void newerWritesAreFoundInOldDataThatNoRecordNames(Damage damage) throws Exception {
+        NodeWithKeys node = interrupted(Command.LATEST, true);
+        damage.apply(node.directory.resolve("restoring"));
+        Path old =
+                new OldDatabases(node.directory).list().get(0).resolve("../..").normalize();
+        new MemberFiles(old).write(new DatabaseImage(BackupCase.keysAt(36), 0));
 
-node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""))), "");
+        node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""))), "");
 
-node.assertServes(36);
-}
+        node.assertServes(36);
+    }
 
-@Test
-void oneStaleAnswerDoesNotCancelARestoreThatHasWaitedForAWhile() throws Exception {
-NodeWithKeys node = interrupted(Command.LATEST, true);
-node.othersConfirm = false;
-node.staleAnswers = Set.of(20, 30, 31);
+    @Test
+    void oneStaleAnswerDoesNotCancelARestoreThatHasWaitedForAWhile() throws Exception {
+        NodeWithKeys node = interrupted(Command.LATEST, true);
+        node.othersConfirm = false;
+        node.staleAnswers = Set.of(20, 30, 31);
 
-CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
+        CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
 
-assertEquals(ExitCode.TIMED_OUT, failure.exitCode(), failure::toString);
-}
+        assertEquals(ExitCode.TIMED_OUT, failure.exitCode(), failure::toString);
+    }
 
-@Test
-void oneStaleAnswerDoesNotTurnAnInterruptedRestoreIntoANewOne() throws Exception {
-NodeWithKeys node = interrupted(Command.LAST_SNAPSHOT, true);
-node.staleAnswers = Set.of(1);
+    @Test
+    void oneStaleAnswerDoesNotTurnAnInterruptedRestoreIntoANewOne() throws Exception {
+        NodeWithKeys node = interrupted(Command.LAST_SNAPSHOT, true);
+        node.staleAnswers = Set.of(1);
 
-Command.LAST_SNAPSHOT.runOn(node, true);
+        Command.LAST_SNAPSHOT.runOn(node, true);
 
-node.assertServes(20);
-}
+        node.assertServes(20);
+    }
 
-@Test
-void aRestoreThatHasLostItsTagClaimsNoQuorumThatItHasNotSeen() throws Exception {
-NodeWithKeys node = interrupted(Command.LATEST, true);
-node.beforeLock = () -> node.tag = "c1";
+    @Test
+    void aRestoreThatHasLostItsTagClaimsNoQuorumThatItHasNotSeen() throws Exception {
+        NodeWithKeys node = interrupted(Command.LATEST, true);
+        node.beforeLock = () -> node.tag = "c1";
 
-CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
+        CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
 
-assertTrue(failure.problem().text().contains("This node sees no cluster that serves"), failure::toString);
-assertEquals(Optional.of(Samples.CLUSTER), node.data.inspect().directory().cluster());
-}
+        assertTrue(failure.problem().text().contains("This node sees no cluster that serves"), failure::toString);
+        assertEquals(
+                Optional.of(Samples.CLUSTER), node.data.inspect().directory().cluster());
+    }
 }

@@ -1,110 +1,125 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.model.etcd.Address;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.model.DataDirectory;
-import java.time.Duration;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
-import java.nio.file.Files;
-import io.etcdaws.model.Group;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.simulation.etcd.MemberFiles;
+import io.etcdaws.simulation.program.ToolsModel;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import io.etcdaws.simulation.etcd.MemberFiles;
-import io.etcdaws.platform.etcd.MemberSnapshot;
-import io.etcdaws.model.Observation;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.Samples;
 import java.util.Set;
-import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.simulation.program.ToolsModel;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** The only node left of cluster c1, beside a new one that confirms each restore. Its databases have keys, so a test sees which data serves. */
 class NodeWithKeys extends FakePorts {
-final Path directory;
-final EtcdData data;
-Instant clock = GroupCase.NOW;
-boolean oldClusterServes;
+    final Path directory;
+    final EtcdData data;
+    Instant clock = GroupCase.NOW;
+    boolean oldClusterServes;
 
-/** The answers of AWS, counted from the first tag of this run, that still show the old tag. */
-Set<Integer> staleAnswers = Set.of();
+    /** The answers of AWS, counted from the first tag of this run, that still show the old tag. */
+    Set<Integer> staleAnswers = Set.of();
 
-private final Optional<Path> log;
-private int answers;
+    private final Optional<Path> log;
+    private int answers;
 
-NodeWithKeys(Path disk, boolean hasSeparateLog, SnapshotStore store) {
-super(disk);
-directory = disk.resolve("data");
-log = hasSeparateLog ? Optional.of(disk.resolve("log")) : Optional.empty();
-data = new EtcdData(directory, EtcdData.Origin.SETTING, log);
-snapshots = Optional.of(Snapshots.of(store, "etcd"));
-}
+    NodeWithKeys(Path disk, boolean hasSeparateLog, SnapshotStore store) {
+        super(disk);
+        directory = disk.resolve("data");
+        log = hasSeparateLog ? Optional.of(disk.resolve("log")) : Optional.empty();
+        data = new EtcdData(directory, EtcdData.Origin.SETTING, log);
+        snapshots = Optional.of(Snapshots.of(store, "etcd"));
+    }
 
-/** With revision 35. */
-void createData() throws IOException {
-GroupCase.SURVIVOR.createData(directory);
-if (log.isPresent()) {
-Files.move(directory.resolve("member/wal"), log.get());
-}
-}
+    /** With revision 35. */
+    void createData() throws IOException {
+        GroupCase.SURVIVOR.createData(directory);
+        if (log.isPresent()) {
+            Files.move(directory.resolve("member/wal"), log.get());
+        }
+    }
 
-void restore(RestoreCall call, String typedTimes) throws CommandFailed, IOException {
-try (Restore restore = new Restore(ports(), new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl),
-new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)),
-new Restore.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
-restore.apply(restore.plan());
-}
-}
+    void restore(RestoreCall call, String typedTimes) throws CommandFailed, IOException {
+        try (Restore restore = new Restore(
+                ports(),
+                new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl),
+                new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)),
+                new Restore.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
+            restore.apply(restore.plan());
+        }
+    }
 
-/** Checks that a new cluster serves the keys that the old one had at this revision. */
-void assertServes(long revision) throws IOException {
-assertEquals(BackupCase.keysAt(revision).values(), MemberFiles.in(directory).read().keys().values());
-assertTrue(tag.startsWith(data.inspect().directory().cluster().orElseThrow() + " replaces "), tag);
-}
+    /** Checks that a new cluster serves the keys that the old one had at this revision. */
+    void assertServes(long revision) throws IOException {
+        assertEquals(
+                BackupCase.keysAt(revision).values(),
+                MemberFiles.in(directory).read().keys().values());
+        assertTrue(tag.startsWith(data.inspect().directory().cluster().orElseThrow() + " replaces "), tag);
+    }
 
-@Override
-public Observation observe() {
-if (othersConfirm && !tag.contains("fenced")) {
-tag = tag.replace(" on i-0000000a", " on i-0000000a fenced " + Samples.instance(4).id());
-}
-String shown = !tag.equals("c1") && staleAnswers.contains(++answers) ? "c1" : tag;
-DataDirectory here = data.inspect().directory();
-PeerState etcd = here.identity()
-.filter(own -> own.cluster().equals(Samples.CLUSTER) ? oldClusterServes && tag.equals("c1") : unitRuns)
-.<PeerState>map(own -> Samples.serving(own.cluster(), own.member(), List.of(Samples.A), Optional.of(own.member()), true, false))
-.orElseGet(PeerState.NotServing::new);
-Group group = new Group("etcd", 2, List.of(Samples.instance(1), Samples.instance(4)), Optional.of(ClusterTag.parse(shown)));
-return Samples.observation(clock, Samples.SELF, group, here, Map.of(Samples.SELF.address(), etcd, Samples.address(4), new PeerState.NotServing()));
-}
+    @Override
+    public Observation observe() {
+        if (othersConfirm && !tag.contains("fenced")) {
+            tag = tag.replace(
+                    " on i-0000000a",
+                    " on i-0000000a fenced " + Samples.instance(4).id());
+        }
+        String shown = !tag.equals("c1") && staleAnswers.contains(++answers) ? "c1" : tag;
+        DataDirectory here = data.inspect().directory();
+        PeerState etcd = here.identity()
+                .filter(own -> own.cluster().equals(Samples.CLUSTER) ? oldClusterServes && tag.equals("c1") : unitRuns)
+                .<PeerState>map(own -> Samples.serving(
+                        own.cluster(), own.member(), List.of(Samples.A), Optional.of(own.member()), true, false))
+                .orElseGet(PeerState.NotServing::new);
+        Group group = new Group(
+                "etcd", 2, List.of(Samples.instance(1), Samples.instance(4)), Optional.of(ClusterTag.parse(shown)));
+        return Samples.observation(
+                clock,
+                Samples.SELF,
+                group,
+                here,
+                Map.of(Samples.SELF.address(), etcd, Samples.address(4), new PeerState.NotServing()));
+    }
 
-@Override
-public Optional<Snapshots> snapshotsForSaving(Observation seen) {
-return Optional.empty();
-}
+    @Override
+    public Optional<Snapshots> snapshotsForSaving(Observation seen) {
+        return Optional.empty();
+    }
 
-@Override
-public MemberSnapshot snapshotOf(Address member) {
-return GroupCase.SURVIVOR.ports(directory, Optional.empty()).peers().snapshotOf(member);
-}
+    @Override
+    public MemberSnapshot snapshotOf(Address member) {
+        return GroupCase.SURVIVOR.ports(directory, Optional.empty()).peers().snapshotOf(member);
+    }
 
-@Override
-public Replay replay(EtcdTool tool) throws IOException {
-return GroupCase.SURVIVOR.ports(directory, Optional.empty()).machine().replay(tool);
-}
+    @Override
+    public Replay replay(EtcdTool tool) throws IOException {
+        return GroupCase.SURVIVOR.ports(directory, Optional.empty()).machine().replay(tool);
+    }
 
-@Override
-public Instant now() {
-clock = clock.plusSeconds(1);
-return clock;
-}
+    @Override
+    public Instant now() {
+        clock = clock.plusSeconds(1);
+        return clock;
+    }
 }

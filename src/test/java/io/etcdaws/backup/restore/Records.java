@@ -1,19 +1,21 @@
 package io.etcdaws.backup.restore;
 
-import java.time.Duration;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.etcdaws.backup.rules.course.RestoreRecord;
 import java.io.IOException;
 import java.nio.file.Path;
-import io.etcdaws.backup.rules.course.RestoreRecord;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import java.time.Duration;
+
 /** Changes the record of an interrupted restore for tests of the whole program. */
 public final class Records {
-private Records() {}
+    private Records() {}
 
-/** As if its data was put in place so much earlier. */
-public static void age(Path dataDirectory, Duration time) throws IOException {
-RecordFile file = new RecordFile(dataDirectory.resolve("restoring"));
-RestoreRecord record = assertDoesNotThrow(file::read).orElseThrow();
-RestoreRecord.Placing placing = (RestoreRecord.Placing) record.stage();
-file.write(record.at(new RestoreRecord.Placing(placing.at().minus(time), placing.boot())));
-}
+    /** As if its data was put in place so much earlier. */
+    public static void age(Path dataDirectory, Duration time) throws IOException {
+        RecordFile file = new RecordFile(dataDirectory.resolve("restoring"));
+        RestoreRecord record = assertDoesNotThrow(file::read).orElseThrow();
+        RestoreRecord.Placing placing = (RestoreRecord.Placing) record.stage();
+        file.write(record.at(new RestoreRecord.Placing(placing.at().minus(time), placing.boot())));
+    }
 }

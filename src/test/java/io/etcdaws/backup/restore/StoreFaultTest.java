@@ -1,95 +1,101 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.CommandFailed;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import io.etcdaws.platform.os.FakeClock;
-import io.etcdaws.backup.store.FaultyStore;
-import java.io.FilterInputStream;
-import java.io.IOException;
-import java.time.Instant;
-import io.etcdaws.backup.rules.restore.Moment;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.lang.reflect.Proxy;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.store.SnapshotStore;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.store.FaultyStore;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.os.FakeClock;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** All nodes are lost. The last snapshot has revision 20, and the changes lead to 30. S3 answers some calls with 503. */
 class StoreFaultTest {
-private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final RestoreCall LATEST = RestoreCall.of("latest");
 
-@TempDir
-Path directory = Path.of("unset");
+    @TempDir
+    Path directory = Path.of("unset");
 
-private final FakeClock clock = new FakeClock();
+    private final FakeClock clock = new FakeClock();
 
-/** The calls are a regular expression for a method and a name. A download fails after its first bytes. */
-private NodeWithKeys nodeWhoseStoreFails(String calls, Duration time) throws IOException {
-SnapshotStore files = BackupCase.INTACT.create(directory.resolve("store"));
-Instant end = clock.now.plus(time);
-FaultyStore.Step check = call -> {
-if (call.matches(calls) && clock.now.isBefore(end)) {
-throw new IOException("HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", true, null));
-}
-};
-return new NodeWithKeys(directory, false, (SnapshotStore) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
-String name = arguments == null ? "" : arguments[0].toString();
-check.before(method.getName() + " " + name);
-return !method.getName().equals("open") ? method.invoke(files, arguments) : new FilterInputStream(files.open(name)) {
-private int reads;
+    /** The calls are a regular expression for a method and a name. A download fails after its first bytes. */
+    private NodeWithKeys nodeWhoseStoreFails(String calls, Duration time) throws IOException {
+        SnapshotStore files = BackupCase.INTACT.create(directory.resolve("store"));
+        Instant end = clock.now.plus(time);
+        FaultyStore.Step check = call -> {
+            if (call.matches(calls) && clock.now.isBefore(end)) {
+                throw new IOException("HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", true, null));
+            }
+        };
+        return new NodeWithKeys(directory, false, (SnapshotStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
+                    String name = arguments == null ? "" : arguments[0].toString();
+                    check.before(method.getName() + " " + name);
+                    return !method.getName().equals("open")
+                            ? method.invoke(files, arguments)
+                            : new FilterInputStream(files.open(name)) {
+                                private int reads;
 
-@Override
-public int read(byte[] into, int from, int length) throws IOException {
-check.before(++reads > 3 ? "read " + name : "");
-return super.read(into, from, Math.min(length, 16));
-}
-};
-}));
-}
+                                @Override
+                                public int read(byte[] into, int from, int length) throws IOException {
+                                    check.before(++reads > 3 ? "read " + name : "");
+                                    return super.read(into, from, Math.min(length, 16));
+                                }
+                            };
+                }));
+    }
 
-private void restore(NodeWithKeys node, RestoreCall call) throws Exception {
-clock.run(() -> {
-node.restore(call, "");
-return node;
-});
-}
+    private void restore(NodeWithKeys node, RestoreCall call) throws Exception {
+        clock.run(() -> {
+            node.restore(call, "");
+            return node;
+        });
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"list.* @changes.*", "list etcd/", "open .*122000Z.json", "read .*122000Z.db.gz"})
-void aShortFaultIsWaitedOut(String calls) throws Exception {
-NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofSeconds(5));
+    @ParameterizedTest
+    @ValueSource(strings = {"list.* @changes.*", "list etcd/", "open .*122000Z.json", "read .*122000Z.db.gz"})
+    void aShortFaultIsWaitedOut(String calls) throws Exception {
+        NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofSeconds(5));
 
-restore(node, LATEST);
+        restore(node, LATEST);
 
-node.assertServes(30);
-assertTrue(node.said.contains("s for the store"), node.said);
-}
+        node.assertServes(30);
+        assertTrue(node.said.contains("s for the store"), node.said);
+    }
 
-@ParameterizedTest
-@CsvSource({"list.* @changes.*, 30", "list.* @changes.*, 25", "read .*122000Z.db.gz, 30", "read .*122000Z.db.gz, 25"})
-void theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(String calls, long revision) throws Exception {
-NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofHours(1));
-RestoreCall call = revision == 30 ? LATEST : LATEST.at(Moment.atRevision(revision));
-RestoreCall advice = Advised.by(assertThrows(CommandFailed.class, () -> restore(node, call)));
-clock.sleep(Duration.ofHours(1));
+    @ParameterizedTest
+    @CsvSource({"list.* @changes.*, 30", "list.* @changes.*, 25", "read .*122000Z.db.gz, 30", "read .*122000Z.db.gz, 25"
+    })
+    void theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(String calls, long revision) throws Exception {
+        NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofHours(1));
+        RestoreCall call = revision == 30 ? LATEST : LATEST.at(Moment.atRevision(revision));
+        RestoreCall advice = Advised.by(assertThrows(CommandFailed.class, () -> restore(node, call)));
+        clock.sleep(Duration.ofHours(1));
 
-restore(node, advice);
+        restore(node, advice);
 
-node.assertServes(revision);
-}
+        node.assertServes(revision);
+    }
 
-@Test
-void theAdviceAlsoWorksWhileTheFaultLasts() throws Exception {
-NodeWithKeys node = nodeWhoseStoreFails("list.* @changes.*", Duration.ofDays(1));
+    @Test
+    void theAdviceAlsoWorksWhileTheFaultLasts() throws Exception {
+        NodeWithKeys node = nodeWhoseStoreFails("list.* @changes.*", Duration.ofDays(1));
 
-restore(node, Advised.by(assertThrows(CommandFailed.class, () -> restore(node, LATEST))));
+        restore(node, Advised.by(assertThrows(CommandFailed.class, () -> restore(node, LATEST))));
 
-node.assertServes(20);
-}
+        node.assertServes(20);
+    }
 }

@@ -1,9 +1,9 @@
 package io.etcdaws.it.backup;
 
-import io.etcdaws.backup.restore.Records;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.restore.Records;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.it.Certificates;
 import io.etcdaws.it.KeyClient;
@@ -17,7 +17,6 @@ import io.etcdaws.it.RestoringTest;
 import io.etcdaws.model.etcd.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -80,7 +79,7 @@ class RestoreAdviceIT extends RestoringTest {
         awaitValue("new", other);
 
         Records.age(other.dataDirectory(), Duration.ofMinutes(11));
-assertEnds(7, "nothing needs to be restored", restore(other, "latest"));
+        assertEnds(7, "nothing needs to be restored", restore(other, "latest"));
     }
 
     @Test

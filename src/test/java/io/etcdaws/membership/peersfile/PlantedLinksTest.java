@@ -46,10 +46,10 @@ class PlantedLinksTest {
     private static void lock(Path peersFile) {
         StartLock lock = new StartLock(peersFile);
         try {
-lock.tryTake();
-} catch (IOException refused) {
-// The callers check what it has touched.
-}
+            lock.tryTake();
+        } catch (IOException refused) {
+            // The callers check what it has touched.
+        }
         lock.allowStart(Instant.now());
         lock.release();
     }

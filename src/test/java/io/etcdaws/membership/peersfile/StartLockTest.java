@@ -1,10 +1,10 @@
 package io.etcdaws.membership.peersfile;
 
-import java.io.IOException;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -70,15 +70,15 @@ final class StartLockTest {
     }
 
     @Test
-void failsIfItsFileCannotBeOpened() throws IOException {
-Files.createDirectory(directory.resolve("etcd-peers.lock"));
+    void failsIfItsFileCannotBeOpened() throws IOException {
+        Files.createDirectory(directory.resolve("etcd-peers.lock"));
 
-IOException failure = assertThrows(IOException.class, lock()::tryTake);
+        IOException failure = assertThrows(IOException.class, lock()::tryTake);
 
-assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot lock " + directory), failure::toString);
-}
+        assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot lock " + directory), failure::toString);
+    }
 
-private StartLock lock() {
+    private StartLock lock() {
         return new StartLock(directory.resolve("etcd-peers"));
     }
 }

@@ -1,16 +1,16 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.backup.rules.course.NextStep;
-import io.etcdaws.backup.rules.course.RequestedData;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.rules.course.Traces;
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.course.Course;
+import io.etcdaws.backup.rules.course.NextStep;
+import io.etcdaws.backup.rules.course.RequestedData;
+import io.etcdaws.backup.rules.course.Traces;
+import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.membership.rules.Restoring.Start.Kind;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -114,7 +114,6 @@ class RestoringTest {
                 .peers("b leader, c serving")
                 .tag("restoring c2 on i-0000000a replaces c1");
         assertEquals(Kind.CANCELLED, start(scene).kind());
-        
     }
 
     // Whether a restore may begin.
@@ -248,13 +247,14 @@ class RestoringTest {
     @CsvSource({"member 1 of c2, true", "member 1 of c2 damaged, false"})
     void restoredDataThatWasDamagedInItsPlaceMustBeRestoredAgain(String data, boolean placed) {
         Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
-Course course = new Course(RestoreCall.of("latest"), new RequestedData("latest", "latest", Optional.empty()), Duration.ZERO);
-Traces disk = new Traces(Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
+        Course course = new Course(
+                RestoreCall.of("latest"), new RequestedData("latest", "latest", Optional.empty()), Duration.ZERO);
+        Traces disk = new Traces(Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
 
-assertEquals(placed, course.first(disk, scene.observation(), Duration.ZERO) instanceof NextStep.Resume);
-}
+        assertEquals(placed, course.first(disk, scene.observation(), Duration.ZERO) instanceof NextStep.Resume);
+    }
 
-@Test
+    @Test
     void doesNotBeginWhileAnotherNodeRestores() {
         String tag = "restoring c2 on i-0000000b replaces c1";
         assertEquals(

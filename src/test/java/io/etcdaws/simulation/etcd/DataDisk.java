@@ -46,9 +46,9 @@ public final class DataDisk {
     public int wrongValues;
 
     /** Whether the program has noted in the data that it differs from that of a majority. */
-public boolean notedAsDiffering;
+    public boolean notedAsDiffering;
 
-/** What a defragmentation would free. */
+    /** What a defragmentation would free. */
     public long unusedBytes;
 
     /** The latest term in which this member has voted or followed. */
@@ -78,7 +78,7 @@ public boolean notedAsDiffering;
         copy.acknowledgedApplied = acknowledgedApplied;
         copy.wrongValues = wrongValues;
         copy.notedAsDiffering = notedAsDiffering;
-copy.term = term;
+        copy.term = term;
         copy.last = last;
         copy.committed = committed;
         return copy;

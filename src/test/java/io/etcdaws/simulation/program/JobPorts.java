@@ -1,7 +1,5 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.model.Agreement;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -14,7 +12,9 @@ import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Witnesses;
@@ -121,7 +121,11 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                 new BackupStore(seen -> world.store.portOf(program)),
                 this::drill,
                 () -> new RecoveryRun(world, program),
-                this, this, this::keepVerdict, this, clock,
+                this,
+                this,
+                this::keepVerdict,
+                this,
+                clock,
                 conditions,
                 this);
     }
@@ -216,16 +220,16 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         program.machine.notedEntry = Map.of(of, entry);
     }
 
-private void keepVerdict(Agreement verdict) throws IOException {
-DataDisk data = program.machine.data;
-if (!program.alive() || program.machine.fileUnwritable) {
-throw new IOException("the file cannot be written");
-}
-if (data != null && world.plan.dataSeen()) {
-Agreement.Verdict its = verdict.about(new DataDirectory.Identity(data.self, data.cluster));
-if (its != Agreement.Verdict.UNKNOWN) {
-data.notedAsDiffering = its != Agreement.Verdict.AGREES;
-}
-}
-}
+    private void keepVerdict(Agreement verdict) throws IOException {
+        DataDisk data = program.machine.data;
+        if (!program.alive() || program.machine.fileUnwritable) {
+            throw new IOException("the file cannot be written");
+        }
+        if (data != null && world.plan.dataSeen()) {
+            Agreement.Verdict its = verdict.about(new DataDirectory.Identity(data.self, data.cluster));
+            if (its != Agreement.Verdict.UNKNOWN) {
+                data.notedAsDiffering = its != Agreement.Verdict.AGREES;
+            }
+        }
+    }
 }

@@ -59,7 +59,8 @@ final class RestoreDisk implements ReplaceableData {
     private void show(MemberFiles files, @Nullable DataDisk data) throws IOException {
         Entry applied = data == null ? null : data.hasShortLog() ? data.applied : data.committed;
         Keys keys = applied == null ? Keys.EMPTY : applied.state().keys();
-        List<Object> state = data == null ? List.of() : List.of(data, keys, data.damaged, data.wrongValues, data.notedAsDiffering);
+        List<Object> state =
+                data == null ? List.of() : List.of(data, keys, data.damaged, data.wrongValues, data.notedAsDiffering);
         if (state.equals(shown.put(files.directory(), state))) {
             return;
         }
@@ -70,9 +71,9 @@ final class RestoreDisk implements ReplaceableData {
                 Files.write(files.database(), new byte[512]);
             }
             if (data.notedAsDiffering) {
-Files.createFile(files.directory().resolve("etcd-aws-differs"));
-}
-touch(files.database());
+                Files.createFile(files.directory().resolve("etcd-aws-differs"));
+            }
+            touch(files.database());
         }
     }
 
@@ -98,19 +99,19 @@ touch(files.database());
 
     @Override
     public boolean exists() {
-return Files.exists(MemberFiles.in(directory).directory());
-}
+        return Files.exists(MemberFiles.in(directory).directory());
+    }
 
-@Override
-public Path placeForOld(Instant now) {
-return old(machine.setAside.size());
-}
+    @Override
+    public Path placeForOld(Instant now) {
+        return old(machine.setAside.size());
+    }
 
-@Override
-public void moveLogIntoPlace() {}
+    @Override
+    public void moveLogIntoPlace() {}
 
-@Override
-public void setAside(Path kept) {
+    @Override
+    public void setAside(Path kept) {
         step.run();
         machine.setAside.add(Objects.requireNonNull(machine.data));
         machine.data = null;
@@ -126,7 +127,6 @@ public void setAside(Path kept) {
         int last = machine.setAside.size() - 1;
         machine.data = prepared.equals(old(last)) ? machine.setAside.remove(last) : restored(new MemberFiles(prepared));
         ScratchDirectory.deleteTree(prepared);
-        
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.etcdaws.simulation.program;
 
-import java.io.IOException;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedHash;
 import io.etcdaws.backup.ports.RestorePorts;
@@ -38,6 +37,7 @@ import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.EtcdStream;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

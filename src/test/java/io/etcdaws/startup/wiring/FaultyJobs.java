@@ -1,11 +1,11 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.membership.compare.VerdictStore;
 import io.etcdaws.backup.jobs.BackupStore;
 import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.membership.compare.VerdictStore;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
 import io.etcdaws.platform.config.Settings;
@@ -55,7 +55,7 @@ public final class FaultyJobs implements AutoCloseable {
                 () -> faulty(RestoreAccess.class),
                 faulty(OwnDisk.class),
                 faulty(WitnessStore.class),
-faulty(VerdictStore.class),
+                faulty(VerdictStore.class),
                 faulty(EntryStore.class),
                 clock,
                 conditions,

@@ -86,8 +86,8 @@ public final class JobBench implements Jobs.Reports {
                 () -> restores,
                 disk,
                 witnesses,
-verdict -> {},
-entries,
+                verdict -> {},
+                entries,
                 clock,
                 conditions,
                 this);

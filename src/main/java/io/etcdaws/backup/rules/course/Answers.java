@@ -1,7 +1,8 @@
 package io.etcdaws.backup.rules.course;
 
-import java.time.Duration;
 import io.etcdaws.membership.rules.Restoring;
+import java.time.Duration;
+
 /**
  * The equal answers in a row that a restore has got about the group. A single answer of AWS may be old or incomplete.
  *

@@ -1,13 +1,14 @@
 package io.etcdaws.backup.rules.course;
 
-import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import java.util.Optional;
 import io.etcdaws.model.Recovery;
-import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.WantedData;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.Optional;
+
 /**
  * What a restore says about itself in the group's tag.
  *
@@ -25,7 +26,10 @@ public record Claim(Optional<RevisionLimit> limit, Optional<WantedData> wanted, 
     }
 
     public ClusterTag tag(ClusterId restored, boolean replace, Observation seen) {
-        return Restoring.tag(restored, seen, replace).withLimit(limit).withWanted(wanted).withRecovery(recovery);
+        return Restoring.tag(restored, seen, replace)
+                .withLimit(limit)
+                .withWanted(wanted)
+                .withRecovery(recovery);
     }
 
     Claim withoutLimit() {

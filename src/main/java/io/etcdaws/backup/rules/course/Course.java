@@ -1,23 +1,24 @@
 package io.etcdaws.backup.rules.course;
 
-import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.backup.rules.DataVersion;
-import java.time.Duration;
-import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.Terms;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import java.util.Optional;
+import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.WantedData;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
-import io.etcdaws.backup.rules.restore.Terms;
-import io.etcdaws.model.WantedData;
+
 /**
  * Decides the next step of a restore from its record, the disk and the group's tag. ARCHITECTURE.md draws the states.
  *
@@ -45,22 +46,29 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         if (record == null || !(record.stage() instanceof RestoreRecord.Cancelling stage)) {
             return Optional.empty();
         }
-        boolean isOldTagged = seen.tag().flatMap(tag -> stage.old().filter(tag::names)).isPresent();
-        if (!Restoring.isUnderWayHere(record.cluster(), seen) && (!isOldTagged || seen.dataDirectory().holdsData())) {
+        boolean isOldTagged =
+                seen.tag().flatMap(tag -> stage.old().filter(tag::names)).isPresent();
+        if (!Restoring.isUnderWayHere(record.cluster(), seen)
+                && (!isOldTagged || seen.dataDirectory().holdsData())) {
             return Optional.empty();
         }
-        return Optional.of(new NextStep.Cancel(record, new Problem(
-                "an earlier restore on this node was interrupted while it was being cancelled. It is cancelled now, and nothing was restored",
-                Fix.of("see whether the cluster serves", OwnCommand.STATUS))));
+        return Optional.of(new NextStep.Cancel(
+                record,
+                new Problem(
+                        "an earlier restore on this node was interrupted while it was being cancelled. It is cancelled now, and nothing was restored",
+                        Fix.of("see whether the cluster serves", OwnCommand.STATUS))));
     }
 
     /** Empty if there is nothing to continue, or if the command replaces it. */
     private Optional<NextStep> resumption(Traces disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
         return placed.or(() -> disk.prepared().filter(id -> Restoring.isUnderWayHere(id, seen)))
-                .map(id -> new NextStep.Resume(disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
+                .map(id ->
+                        new NextStep.Resume(disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
                 // Old data that is still in place may have taken writes, which only matter for the latest data.
-                .filter(it -> it.placed() || it.record().goesBack() || !seen.dataDirectory().holdsData())
+                .filter(it -> it.placed()
+                        || it.record().goesBack()
+                        || !seen.dataDirectory().holdsData())
                 .flatMap(it -> knownRequest(it.record(), seen)
                         .map(earlier -> byRecord(it, earlier, seen))
                         .orElseGet(() -> byTag(it, seen)));
@@ -68,23 +76,33 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
 
     /** Another node may have completed the tag. Once the cluster has served for a while, the command means a new restore. */
     private static boolean isPlaced(ClusterId own, Traces disk, Observation seen) {
-        if (Restoring.servesHere(own, seen) && disk.recordOf(own).isPresent() && disk.sincePlaced().isPresent()) {
-            return seen.tag().filter(tag -> tag.names(own)).isPresent() && disk.sincePlaced().get().compareTo(TIME_TO_FINISH) < 0;
+        if (Restoring.servesHere(own, seen)
+                && disk.recordOf(own).isPresent()
+                && disk.sincePlaced().isPresent()) {
+            return seen.tag().filter(tag -> tag.names(own)).isPresent()
+                    && disk.sincePlaced().get().compareTo(TIME_TO_FINISH) < 0;
         }
         // Data that was damaged after it was put in place must be restored again.
-        return Restoring.isUnderWayHere(own, seen) && seen.dataDirectory().flaw().isEmpty();
+        return Restoring.isUnderWayHere(own, seen)
+                && seen.dataDirectory().flaw().isEmpty();
     }
 
     private RestoreRecord recordFromTag(ClusterId cluster) {
         return new RestoreRecord(
-                cluster, Optional.empty(), !call.until().isLatest(), Optional.empty(), Optional.empty(), new RestoreRecord.Claiming());
+                cluster,
+                Optional.empty(),
+                !call.until().isLatest(),
+                Optional.empty(),
+                Optional.empty(),
+                new RestoreRecord.Claiming());
     }
 
     /** Earlier versions can lose the note that {@code latest} went back in time, and keep the others. The tag shows that. */
     private static Optional<RequestedData> knownRequest(RestoreRecord record, Observation seen) {
         boolean wantsRevision = Restoring.isUnderWayHere(record.cluster(), seen)
                 && Claim.in(seen).wanted().flatMap(WantedData::revision).isPresent();
-        return record.request().filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCall.LATEST));
+        return record.request()
+                .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCall.LATEST));
     }
 
     /** Only {@code --replace} may restore something else. */
@@ -96,28 +114,39 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         if (call.replace()) {
             return Optional.empty();
         }
-        return Optional.of(new NextStep.Refuse(Problem.of(same
-                ? call.source() + " has changed since its restore was interrupted. Add --replace to restore its new content"
-                : "a restore of " + earlier.exact() + " was interrupted on this node. Run that command again to finish it,"
-                        + " or add --replace to restore " + request.exact() + " instead")));
+        return Optional.of(new NextStep.Refuse(Problem.of(
+                same
+                        ? call.source()
+                                + " has changed since its restore was interrupted. Add --replace to restore its new content"
+                        : "a restore of " + earlier.exact()
+                                + " was interrupted on this node. Run that command again to finish it,"
+                                + " or add --replace to restore " + request.exact() + " instead")));
     }
 
     private Optional<NextStep> byTag(NextStep.Resume resume, Observation seen) {
         if (namesTaggedData(seen)) {
             return Optional.of(resume);
         }
-        return call.replace() || Claim.in(seen).wanted().isEmpty() ? Optional.empty() : Optional.of(refuseWithoutRecord(seen));
+        return call.replace() || Claim.in(seen).wanted().isEmpty()
+                ? Optional.empty()
+                : Optional.of(refuseWithoutRecord(seen));
     }
 
     private boolean namesTaggedData(Observation seen) {
-        return taggedCommand(seen).filter(it -> it.data().equals(request.exact())).isPresent();
+        return taggedCommand(seen)
+                .filter(it -> it.data().equals(request.exact()))
+                .isPresent();
     }
 
     /** The command that {@code status} advises for the restore on this node. */
     private static Optional<RestoreCall> taggedCommand(Observation seen) {
-        return restoreHere(seen).flatMap(restore -> restore.wanted().map(wanted -> RestoreCall.of(RestoreCall.LATEST)
-                .at(wanted.revision().map(it -> Moment.atRevision(it.number(), it.cluster())).orElse(Moment.LATEST))
-                .replacing(restore.replace())));
+        return restoreHere(seen)
+                .flatMap(restore -> restore.wanted()
+                        .map(wanted -> RestoreCall.of(RestoreCall.LATEST)
+                                .at(wanted.revision()
+                                        .map(it -> Moment.atRevision(it.number(), it.cluster()))
+                                        .orElse(Moment.LATEST))
+                                .replacing(restore.replace())));
     }
 
     private static Optional<ClusterTag.PendingRestore> restoreHere(Observation seen) {
@@ -141,14 +170,19 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
 
     /** A relative time moves, and {@code latest --replace} goes back in time only while a cluster serves. */
     private Optional<NextStep> otherMeaning(Traces disk, Observation seen) {
-        RequestedData earlier = disk.record().flatMap(it -> knownRequest(it, seen)).orElse(null);
+        RequestedData earlier =
+                disk.record().flatMap(it -> knownRequest(it, seen)).orElse(null);
         if (earlier == null) {
-            boolean wasInterrupted = disk.damaged() || disk.record().isPresent() || restoreHere(seen).isPresent();
+            boolean wasInterrupted = disk.damaged()
+                    || disk.record().isPresent()
+                    || restoreHere(seen).isPresent();
             boolean mayHaveGoneBack = call.replace()
                     && request.exact().equals(RestoreCall.LATEST)
                     && restoreHere(seen).stream().allMatch(ClusterTag.PendingRestore::replace)
                     && !namesTaggedData(seen);
-            return wasInterrupted && (!request.hasExactTimes() || mayHaveGoneBack) ? Optional.of(refuseWithoutRecord(seen)) : Optional.empty();
+            return wasInterrupted && (!request.hasExactTimes() || mayHaveGoneBack)
+                    ? Optional.of(refuseWithoutRecord(seen))
+                    : Optional.empty();
         }
         if (!request.repeats(earlier) || request.exact().equals(earlier.exact())) {
             return Optional.empty();
@@ -174,7 +208,8 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
      *
      * @param old that data, which may have taken writes until its etcd was stopped
      */
-    public NextStep next(RestoreRecord record, Claim claim, Optional<DataVersion> old, Answers answers, Observation seen) {
+    public NextStep next(
+            RestoreRecord record, Claim claim, Optional<DataVersion> old, Answers answers, Observation seen) {
         Restoring.Start start = answers.start();
         String instances = String.join(", ", start.instances());
         boolean givesUp = Terms.unattended(call).giveUpUnseenWrites();
@@ -185,10 +220,14 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
             return new NextStep.Place();
         }
         return switch (start.kind()) {
-            case ALLOWED, ALLOWED_IF_CONFIRMED -> new NextStep.Wait("AWS to confirm that the group has no other instances");
+            case ALLOWED, ALLOWED_IF_CONFIRMED ->
+                new NextStep.Wait("AWS to confirm that the group has no other instances");
             case MUST_WAIT -> new NextStep.Wait("these nodes to set their data aside: " + instances);
             case OVERTAKEN -> overtaken(instances, claim, answers, seen);
-            case NEWER_DATA -> givesUp ? claimAgain(claim.withoutLimit(), seen) : cancelForNewerData(new InstanceId(instances), record, claim);
+            case NEWER_DATA ->
+                givesUp
+                        ? claimAgain(claim.withoutLimit(), seen)
+                        : cancelForNewerData(new InstanceId(instances), record, claim);
             case CANCELLED -> cancelUnlessReplacing(record, claim, seen);
             case UNTAGGED -> answers.mayBeOld() ? FOR_TAG : cancelUnlessReplacing(record, claim, seen);
         };
@@ -206,7 +245,8 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
     /** An operator's restore goes before an automatic one. */
     private NextStep overtaken(String on, Claim claim, Answers answers, Observation seen) {
         if (claim.recovery().isEmpty() && Claim.in(seen).recovery().isPresent()) {
-            return new NextStep.ClaimAgain(claim, new NextStep.Wait("the automatic recovery on " + on + " to give way"));
+            return new NextStep.ClaimAgain(
+                    claim, new NextStep.Wait("the automatic recovery on " + on + " to give way"));
         }
         return answers.start().givesWayAfter(answers.count(), answers.waited(), timeout)
                 ? new NextStep.Refuse(Problem.of("another restore has begun on " + on
@@ -224,20 +264,28 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         }
         Optional<ClusterId> serving = ClusterFinder.findApartFromAlarm(seen).serving();
         Problem why = serving.isPresent()
-                ? Problem.of("this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
-                        + " later writes, add --replace")
-                : new Problem("this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
-                        + " but another node may have seen one. Only --replace restores over such a cluster",
+                ? Problem.of(
+                        "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
+                                + " later writes, add --replace")
+                : new Problem(
+                        "this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
+                                + " but another node may have seen one. Only --replace restores over such a cluster",
                         Fix.of("see whether the cluster serves", OwnCommand.STATUS));
         return cancel(record, serving.or(() -> oldCluster(record, claim)), why);
     }
 
     private static NextStep cancelForNewerData(InstanceId on, RestoreRecord record, Claim claim) {
-        return cancel(record, oldCluster(record, claim), new Problem(
-                "this restore was cancelled, because " + on
-                        + " has newer data than the plan showed. Its cluster may have accepted writes since then. Only --replace with "
-                        + RestoreCall.ACCEPT_LOSS + " gives up such data",
-                Fix.on(on, "restore that data, unless its cluster serves again", RestoreCall.of(RestoreCall.LATEST))));
+        return cancel(
+                record,
+                oldCluster(record, claim),
+                new Problem(
+                        "this restore was cancelled, because " + on
+                                + " has newer data than the plan showed. Its cluster may have accepted writes since then. Only --replace with "
+                                + RestoreCall.ACCEPT_LOSS + " gives up such data",
+                        Fix.on(
+                                on,
+                                "restore that data, unless its cluster serves again",
+                                RestoreCall.of(RestoreCall.LATEST))));
     }
 
     private static Optional<ClusterId> oldCluster(RestoreRecord record, Claim claim) {

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.rules.course;
 
 import io.etcdaws.model.advice.Problem;
+
 /** What a restore does next. {@link Course} decides. */
 public sealed interface NextStep {
     /** Makes a new plan. */

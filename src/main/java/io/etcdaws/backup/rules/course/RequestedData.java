@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.course;
 
 import java.time.Instant;
 import java.util.Optional;
+
 /**
  * The data that a command asks for, as far as is needed to recognize that command again.
  *

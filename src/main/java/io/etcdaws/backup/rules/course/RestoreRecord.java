@@ -1,12 +1,13 @@
 package io.etcdaws.backup.rules.course;
 
 import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.model.RevisionLimit;
+
 /**
  * What a restore on this node has set out to do. It is on the disk before each step that it names.
  *
@@ -16,7 +17,12 @@ import io.etcdaws.model.RevisionLimit;
  * @param kept the name of the directory that the old data gets, or has got
  */
 public record RestoreRecord(
-        ClusterId cluster, Optional<RequestedData> request, boolean goesBack, Optional<RevisionLimit> ownLimit, Optional<String> kept, Stage stage) {
+        ClusterId cluster,
+        Optional<RequestedData> request,
+        boolean goesBack,
+        Optional<RevisionLimit> ownLimit,
+        Optional<String> kept,
+        Stage stage) {
 
     /** The step that is being taken. */
     public sealed interface Stage {}
@@ -28,7 +34,8 @@ public record RestoreRecord(
     public record Placing(Instant at, Optional<Boot> boot) implements Stage {
         /** The time since then, without the steps of the wall clock. */
         public Duration age(Instant now, Optional<Boot> present) {
-            Duration step = boot.flatMap(then -> present.map(it -> it.stepSince(then))).orElse(Duration.ZERO);
+            Duration step =
+                    boot.flatMap(then -> present.map(it -> it.stepSince(then))).orElse(Duration.ZERO);
             return Duration.between(at, now).minus(step);
         }
     }

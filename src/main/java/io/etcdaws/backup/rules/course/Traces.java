@@ -3,6 +3,7 @@ package io.etcdaws.backup.rules.course;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.util.Optional;
+
 /**
  * What earlier runs of a restore have left on this node's disk.
  *
@@ -12,7 +13,11 @@ import java.util.Optional;
  * @param sincePlaced empty unless the record says that the data is put in place
  */
 public record Traces(
-        Optional<RestoreRecord> record, boolean damaged, Optional<ClusterId> prepared, Optional<ClusterId> present, Optional<Duration> sincePlaced) {
+        Optional<RestoreRecord> record,
+        boolean damaged,
+        Optional<ClusterId> prepared,
+        Optional<ClusterId> present,
+        Optional<Duration> sincePlaced) {
     Optional<RestoreRecord> recordOf(ClusterId cluster) {
         return record.filter(it -> it.cluster().equals(cluster));
     }

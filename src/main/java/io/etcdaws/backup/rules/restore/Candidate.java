@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -133,11 +133,11 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
     }
 
     /** Follows "because", for data that is suspect. */
-String whySuspect() {
-return isOnNode() ? "it was found to differ from that of the majority" : Provenance.WHY_SUSPECT;
-}
+    String whySuspect() {
+        return isOnNode() ? "it was found to differ from that of the majority" : Provenance.WHY_SUSPECT;
+    }
 
-/** Whether a replay can begin with it. */
+    /** Whether a replay can begin with it. */
     boolean isBase() {
         return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;
     }

@@ -27,16 +27,14 @@ public final class Choice {
     private final Losses losses;
     private final List<Candidate> ranked;
 
-/** The losses of one candidate depend on all others, so they are only worked out for this one. */
-private final Optional<Ranked> chosen;
+    /** The losses of one candidate depend on all others, so they are only worked out for this one. */
+    private final Optional<Ranked> chosen;
 
     private Choice(DataRanking ranking) {
         this.ranking = ranking;
         this.losses = new Losses(ranking);
-        this.ranked = ranking.all().stream()
-                .filter(ranking::isUsable)
-                .toList();
-this.chosen = ranked.stream().filter(ranking::takes).findFirst().map(it -> new Ranked(it, losses.of(it)));
+        this.ranked = ranking.all().stream().filter(ranking::isUsable).toList();
+        this.chosen = ranked.stream().filter(ranking::takes).findFirst().map(it -> new Ranked(it, losses.of(it)));
     }
 
     public static Choice of(Intent intent, Inventory inventory) {

@@ -73,9 +73,11 @@ public final class DataRanking {
     /** What cannot be read, and may be later than the snapshot {@link #toVerify}. It must fail the drill, and not be passed over. */
     public Optional<Finding.Hidden> unreadableLater() {
         Optional<Candidate> verified = toVerify();
-return inventory.all(Finding.Hidden.class)
-.filter(hidden -> hidden.isError() && verified.stream().allMatch(it -> hidden.mayBeLaterThan(it.version(), inventory.tag())))
-.findFirst();
+        return inventory
+                .all(Finding.Hidden.class)
+                .filter(hidden -> hidden.isError()
+                        && verified.stream().allMatch(it -> hidden.mayBeLaterThan(it.version(), inventory.tag())))
+                .findFirst();
     }
 
     /** The first trusted snapshot after the moment. Changes before it may have expired, or were never recorded. */
@@ -237,9 +239,9 @@ return inventory.all(Finding.Hidden.class)
 
     /** The tag orders the clusters that it knows, and the time of their last data orders the others. */
     private int compare(DataVersion one, DataVersion other) {
-if (one.cluster().isPresent() && one.cluster().equals(other.cluster()) && lastSeen.containsKey(one.cluster())) {
-return Long.compare(other.revision(), one.revision());
-}
+        if (one.cluster().isPresent() && one.cluster().equals(other.cluster()) && lastSeen.containsKey(one.cluster())) {
+            return Long.compare(other.revision(), one.revision());
+        }
         return Comparator.<DataVersion>comparingInt(it -> it.successorsIn(inventory.tag()))
                 .thenComparing(this::lastSeen, Comparator.reverseOrder())
                 .thenComparing(it -> it.cluster().toString())

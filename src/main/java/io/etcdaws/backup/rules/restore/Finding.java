@@ -20,10 +20,10 @@ public sealed interface Finding
                 Finding.Continuation,
                 Finding.Flaw,
                 Finding.OtherKeys,
-Finding.Differs,
+                Finding.Differs,
                 Finding.Hidden,
                 Finding.Unexamined,
-Finding.StoreFault,
+                Finding.StoreFault,
                 Finding.Skipped,
                 Finding.Recorded,
                 Finding.Outsider,
@@ -67,9 +67,9 @@ Finding.StoreFault,
     }
 
     /** The data of this name, which a node has, was found to differ from that of a majority. It is only used if it is named. */
-record Differs(String name) implements Finding {}
+    record Differs(String name) implements Finding {}
 
-/** The replay of this name contradicts its recorded hash. */
+    /** The replay of this name contradicts its recorded hash. */
     record OtherKeys(String name) implements Finding {}
 
     /**
@@ -94,9 +94,9 @@ record Differs(String name) implements Finding {}
      *
      * @param passing whether such a fault ends by itself, unlike a missing permission
      */
-record StoreFault(boolean passing) implements Finding {}
+    record StoreFault(boolean passing) implements Finding {}
 
-/** Something that cannot be used, but hides no newer data. */
+    /** Something that cannot be used, but hides no newer data. */
     record Skipped(String why) implements Finding {}
 
     /** A state that the recorded changes show a cluster to have had. */

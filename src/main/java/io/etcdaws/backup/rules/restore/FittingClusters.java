@@ -1,15 +1,15 @@
 package io.etcdaws.backup.rules.restore;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.Objects;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,14 +37,24 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
                 .flatMap(it -> it.cluster().stream())
                 .distinct()
                 .toList();
-        Map<Optional<ClusterId>, DataVersion> newest = known.stream().collect(Collectors.toMap(DataVersion::cluster, it -> it, (one, other) -> one.revision() >= other.revision() ? one : other));
-Stream<ClusterId> reached = begun.stream()
-.filter(cluster -> cluster.equals(begun.get(0)) || Objects.requireNonNull(newest.get(Optional.of(cluster))).revision() >= revision);
-Optional<DataVersion> likeliest = begun.stream().findFirst().map(it -> newest.get(Optional.of(it)));
-Stream<ClusterId> unknown = inventory.all(Finding.Hidden.class)
-.filter(hidden -> !newest.containsKey(Optional.of(hidden.cluster())))
-.filter(hidden -> likeliest.filter(it -> hidden.mayBeLaterThan(it, inventory.tag())).isPresent())
-.map(Finding.Hidden::cluster);
+        Map<Optional<ClusterId>, DataVersion> newest = known.stream()
+                .collect(Collectors.toMap(
+                        DataVersion::cluster,
+                        it -> it,
+                        (one, other) -> one.revision() >= other.revision() ? one : other));
+        Stream<ClusterId> reached = begun.stream()
+                .filter(cluster -> cluster.equals(begun.get(0))
+                        || Objects.requireNonNull(newest.get(Optional.of(cluster)))
+                                        .revision()
+                                >= revision);
+        Optional<DataVersion> likeliest = begun.stream().findFirst().map(it -> newest.get(Optional.of(it)));
+        Stream<ClusterId> unknown = inventory
+                .all(Finding.Hidden.class)
+                .filter(hidden -> !newest.containsKey(Optional.of(hidden.cluster())))
+                .filter(hidden -> likeliest
+                        .filter(it -> hidden.mayBeLaterThan(it, inventory.tag()))
+                        .isPresent())
+                .map(Finding.Hidden::cluster);
         return Stream.concat(reached, unknown).distinct().toList();
     }
 

@@ -1,51 +1,52 @@
 package io.etcdaws.backup.rules.restore;
 
-import java.util.stream.Collectors;
-import java.util.HashMap;
-import java.util.Map;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** All that is known about the data of a group: what exists, and what could not be read. It may have many thousand findings. */
 public final class Inventory {
-private final Optional<String> location;
-private final Optional<Observation> group;
-private final List<Finding> findings;
-private final Map<Class<?>, List<Finding>> byKind;
+    private final Optional<String> location;
+    private final Optional<Observation> group;
+    private final List<Finding> findings;
+    private final Map<Class<?>, List<Finding>> byKind;
 
-// By the name of the data. The first finding about it counts.
-private final Map<String, Finding.Flaw> flaws = new HashMap<>();
-private final Map<String, Finding.Continuation> continuations = new HashMap<>();
+    // By the name of the data. The first finding about it counts.
+    private final Map<String, Finding.Flaw> flaws = new HashMap<>();
+    private final Map<String, Finding.Continuation> continuations = new HashMap<>();
 
-/** Of equal candidates, the first is preferred. */
-public Inventory(Optional<String> location, Optional<Observation> group, List<Finding> findings) {
-this.location = location;
-this.group = group;
-this.findings = List.copyOf(findings);
-this.byKind = findings.stream().collect(Collectors.groupingBy(Object::getClass));
-all(Finding.Flaw.class).forEach(it -> flaws.putIfAbsent(it.name(), it));
-all(Finding.Continuation.class).forEach(it -> continuations.putIfAbsent(it.snapshot().name(), it));
-}
+    /** Of equal candidates, the first is preferred. */
+    public Inventory(Optional<String> location, Optional<Observation> group, List<Finding> findings) {
+        this.location = location;
+        this.group = group;
+        this.findings = List.copyOf(findings);
+        this.byKind = findings.stream().collect(Collectors.groupingBy(Object::getClass));
+        all(Finding.Flaw.class).forEach(it -> flaws.putIfAbsent(it.name(), it));
+        all(Finding.Continuation.class)
+                .forEach(it -> continuations.putIfAbsent(it.snapshot().name(), it));
+    }
 
-/** The URL of the backup; empty if there is none. */
-public Optional<String> location() {
-return location;
-}
+    /** The URL of the backup; empty if there is none. */
+    public Optional<String> location() {
+        return location;
+    }
 
-/** Empty for a backup that is read elsewhere. */
-public Optional<Observation> group() {
-return group;
-}
+    /** Empty for a backup that is read elsewhere. */
+    public Optional<Observation> group() {
+        return group;
+    }
 
-public Inventory with(Finding more) {
+    public Inventory with(Finding more) {
         return with(List.of(more));
     }
 
@@ -82,21 +83,22 @@ public Inventory with(Finding more) {
     /** Why some data cannot be used. */
     Optional<Finding.Flaw> flawOf(Candidate data) {
         return Optional.ofNullable(flaws.getOrDefault(data.name(), flaws.get(data.baseName())));
-}
+    }
 
     /** Whether the data may have wrong values, because a majority has had other data than its member. */
-boolean isSuspect(Candidate data) {
-return data.kind() == Candidate.Kind.SUSPECT || differs(data);
-}
+    boolean isSuspect(Candidate data) {
+        return data.kind() == Candidate.Kind.SUSPECT || differs(data);
+    }
 
-private boolean differs(Candidate data) {
-return data.isOnNode() && all(Finding.Differs.class).anyMatch(it -> it.name().equals(data.name()));
-}
+    private boolean differs(Candidate data) {
+        return data.isOnNode()
+                && all(Finding.Differs.class).anyMatch(it -> it.name().equals(data.name()));
+    }
 
-/** The changes after a snapshot, or those of a replay. */
+    /** The changes after a snapshot, or those of a replay. */
     Optional<Finding.Continuation> continuationOf(Candidate data) {
         return Optional.ofNullable(continuations.get(data.baseName()));
-}
+    }
 
     /** The snapshot that a replay begins with; any other data is its own base. */
     Candidate baseOf(Candidate data) {

@@ -206,7 +206,9 @@ final class Losses {
     private Stream<Loss> doubts(Candidate data) {
         List<Loss> doubts = new ArrayList<>();
         intent.until().warning().map(Loss::note).ifPresent(doubts::add);
-        if (inventory.isSuspect(data)) { doubts.add(Loss.note((data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because " + data.whySuspect()));
+        if (inventory.isSuspect(data)) {
+            doubts.add(Loss.note(
+                    (data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because " + data.whySuspect()));
         }
         if (inventory.baseOf(data).kind() == Kind.UNDESCRIBED) {
             doubts.add(new Loss(
@@ -231,8 +233,8 @@ final class Losses {
                 .max(Comparator.comparingLong(it -> it.version().revision()))
                 .map(it -> new Loss(
                         isElsewhere() ? Need.ACCEPTED_LOSS : unlessDeliberate(intent, Need.ACCEPTED_LOSS),
-                        (it.isOnNode() ? it + " has later changes, but" : "the later snapshot " + it) + " is suspect, because " + it.whySuspect()
-                                + ". It is only used if you name it"));
+                        (it.isOnNode() ? it + " has later changes, but" : "the later snapshot " + it)
+                                + " is suspect, because " + it.whySuspect() + ". It is only used if you name it"));
     }
 
     /** Where the recorded changes end too early, and which of them are suspect. */

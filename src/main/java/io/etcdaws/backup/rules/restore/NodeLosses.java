@@ -55,7 +55,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
     private Stream<Loss> outOfReach(Candidate data) {
         return ranking.all().stream()
                 .filter(it -> wantsLatest() && it.kind() == Kind.OUT_OF_REACH && ranking.isNewer(it, data))
-.filter(it -> !ranking.inventory().isSuspect(it))
+                .filter(it -> !ranking.inventory().isSuspect(it))
                 .limit(1)
                 .map(it -> new Loss(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
     }
@@ -79,7 +79,10 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                 ? Fix.NONE
                 : NodeFault.toBringBack(unfenced, seen)
                         .then(NodeFault.LAST_RESORT)
-                        .then(allHang ? "then run this command again" : "then run this command again. etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose");
+                        .then(
+                                allHang
+                                        ? "then run this command again"
+                                        : "then run this command again. etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose");
         return Stream.of(new Loss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
     }
 

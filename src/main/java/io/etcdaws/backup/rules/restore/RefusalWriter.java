@@ -1,7 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Loss.Need;
 import io.etcdaws.model.advice.Fix;
@@ -52,15 +51,18 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                 .distinct()
                 .toList());
         Optional<Candidate> best = choice.best();
-String prefix = remedies.isEmpty() ? "" : "or ";
-Fix advice = best.map(it -> offer(prefix, it)).orElse(Fix.NONE);
-if (best.filter(this::isBestThatCanBeRead).isPresent()) {
-advice = Fix.of(prefix + again().verb() + " the best data that can be read when you run this. At present, that is " + best.get(), again().acceptingLoss(true));
-} else if (best.filter(this::mayBeOutdoneSoon).isPresent()) {
-advice = Refusal.toRepeat(again());
-best = Optional.empty();
-}
-return new Refusal(
+        String prefix = remedies.isEmpty() ? "" : "or ";
+        Fix advice = best.map(it -> offer(prefix, it)).orElse(Fix.NONE);
+        if (best.filter(this::isBestThatCanBeRead).isPresent()) {
+            advice = Fix.of(
+                    prefix + again().verb() + " the best data that can be read when you run this. At present, that is "
+                            + best.get(),
+                    again().acceptingLoss(true));
+        } else if (best.filter(this::mayBeOutdoneSoon).isPresent()) {
+            advice = Refusal.toRepeat(again());
+            best = Optional.empty();
+        }
+        return new Refusal(
                 isUnusable ? Refusal.Cause.UNUSABLE : Refusal.Cause.LOSS,
                 new Problem(
                         named.stream().map(Loss::text).collect(Collectors.joining(". Also, ")) + mayArrive + UNCHANGED,
@@ -69,26 +71,32 @@ return new Refusal(
     }
 
     private RestoreCall again() {
-return ranking.intent().terms().again(ranking.inventory().group());
-}
+        return ranking.intent().terms().again(ranking.inventory().group());
+    }
 
-/** Whether an accepted loss gives this data now, and better data once the store works. With {@code --replace}, it could go back in time. */
-private boolean isBestThatCanBeRead(Candidate data) {
-if (!(ranking.intent() instanceof Intent.Latest) || (again().isLatest() && again().replace())
-|| ranking.inventory().all(Finding.StoreFault.class).findAny().isEmpty()) {
-return false;
-}
-Terms accepting = Terms.unattended(again().acceptingLoss(true));
-return choice.chosen().filter(it -> it.data().equals(data) && it.losses().stream().allMatch(loss -> accepting.accept(loss.need()))).isPresent();
-}
+    /** Whether an accepted loss gives this data now, and better data once the store works. With {@code --replace}, it could go back in time. */
+    private boolean isBestThatCanBeRead(Candidate data) {
+        if (!(ranking.intent() instanceof Intent.Latest)
+                || (again().isLatest() && again().replace())
+                || ranking.inventory().all(Finding.StoreFault.class).findAny().isEmpty()) {
+            return false;
+        }
+        Terms accepting = Terms.unattended(again().acceptingLoss(true));
+        return choice.chosen()
+                .filter(it ->
+                        it.data().equals(data) && it.losses().stream().allMatch(loss -> accepting.accept(loss.need())))
+                .isPresent();
+    }
 
-/** The command for another node, and that for the data that the operator has named, lose nothing because of the store. */
-private boolean mayBeOutdoneSoon(Candidate data) {
-boolean isNamed = ranking.intent() instanceof Intent.Named && ranking.takes(data);
-return data.kind() != Kind.OUT_OF_REACH && !isNamed && ranking.inventory().all(Finding.StoreFault.class).anyMatch(Finding.StoreFault::passing);
-}
+    /** The command for another node, and that for the data that the operator has named, lose nothing because of the store. */
+    private boolean mayBeOutdoneSoon(Candidate data) {
+        boolean isNamed = ranking.intent() instanceof Intent.Named && ranking.takes(data);
+        return data.kind() != Kind.OUT_OF_REACH
+                && !isNamed
+                && ranking.inventory().all(Finding.StoreFault.class).anyMatch(Finding.StoreFault::passing);
+    }
 
-private Fix offer(String prefix, Candidate data) {
+    private Fix offer(String prefix, Candidate data) {
         RestoreCall command = choice.commandFor(data);
         String text = prefix + command.verb() + " " + data;
         return data.kind() == Kind.OUT_OF_REACH

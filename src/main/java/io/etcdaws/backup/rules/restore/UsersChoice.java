@@ -54,7 +54,6 @@ public record UsersChoice(Candidate data, List<String> warnings) {
     /** A replay has the users of its snapshot, so data with a lower revision can have later ones. */
     private static List<Candidate> rivalsOf(Candidate chosen, Choice choice) {
         return choice.ranked().stream()
-                
                 .filter(it -> choice.intent() instanceof Intent.Latest && it.isOnNode() && !it.equals(chosen))
                 .filter(it -> it.isOfSameCluster(chosen) && !choice.inventory().isSuspect(it))
                 .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == Candidate.Kind.CHANGES)

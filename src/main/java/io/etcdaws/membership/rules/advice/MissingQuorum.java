@@ -1,6 +1,5 @@
 package io.etcdaws.membership.rules.advice;
 
-import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
@@ -10,6 +9,7 @@ import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
@@ -58,7 +58,8 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         if (emptied.isEmpty()) {
             return condition(finding, toBringBack(awaited, lost));
         }
-        Fix fix = isLost ? toRestoreBesideEmptyDisks(lost)
+        Fix fix = isLost
+                ? toRestoreBesideEmptyDisks(lost)
                 : areStopped(awaited) ? toRestoreUnlessStarted(awaited, lost) : toBringBack(awaited, lost);
         return condition(
                 finding + ", and this node's member cannot vote, because its data directory is empty",
@@ -73,7 +74,8 @@ public record MissingQuorum(ClusterView view, Observation seen) {
 
     /** A node that has its data starts etcd by itself, so the others have probably lost theirs together with this one. */
     private Fix toRestoreUnlessStarted(List<Member> stopped, List<Member> lost) {
-        return toRestoreBesideEmptyDisks(Stream.concat(lost.stream(), stopped.stream()).toList())
+        return toRestoreBesideEmptyDisks(
+                        Stream.concat(lost.stream(), stopped.stream()).toList())
                 .then("no restore is needed if you can start etcd with its data on " + names(stopped));
     }
 
@@ -111,16 +113,17 @@ public record MissingQuorum(ClusterView view, Observation seen) {
     }
 
     /** The node with the data cannot see that this disk is empty, so it would refuse a plain restore. */
-private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
-return toRestoreWithout(lost, lost.containsAll(view.voters()) ? OwnCommand.RESTORE_LATEST : OwnCommand.RESTORE_WHAT_IS_LEFT);
-}
+    private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
+        return toRestoreWithout(
+                lost, lost.containsAll(view.voters()) ? OwnCommand.RESTORE_LATEST : OwnCommand.RESTORE_WHAT_IS_LEFT);
+    }
 
-private Fix toRestoreWithout(List<Member> lost) {
-return toRestoreWithout(lost, OwnCommand.RESTORE_LATEST);
-}
+    private Fix toRestoreWithout(List<Member> lost) {
+        return toRestoreWithout(lost, OwnCommand.RESTORE_LATEST);
+    }
 
-/** A node that has data may have later changes than the newest snapshot. */
-private Fix toRestoreWithout(List<Member> lost, ShellCommand restore) {
+    /** A node that has data may have later changes than the newest snapshot. */
+    private Fix toRestoreWithout(List<Member> lost, ShellCommand restore) {
         List<Member> left =
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
         String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";

@@ -19,9 +19,10 @@ import java.util.Optional;
  * advice names only the data that the operator has asked for, because the latest data may contain the mistake that the restore undoes.
  */
 public record UnfinishedRestore(PendingRestore restore, Observation seen) {
-    private static final String UNLESS_BY_HAND = "if you have begun this restore yourself, repeat your own command on one node instead";
+    private static final String UNLESS_BY_HAND =
+            "if you have begun this restore yourself, repeat your own command on one node instead";
 
-public static Optional<UnfinishedRestore> in(Observation seen) {
+    public static Optional<UnfinishedRestore> in(Observation seen) {
         return seen.tag()
                 .filter(tag -> seen.clusters().serving().filter(tag::names).isEmpty())
                 .flatMap(ClusterTag::restore)
@@ -71,23 +72,26 @@ public static Optional<UnfinishedRestore> in(Observation seen) {
     }
 
     /** Nobody types the restore with which a group begins. It replaces no cluster, and its data is from elsewhere. */
-private boolean mayBeBootstrap() {
-return restore.wanted().isEmpty() && !restore.replace() && seen.tag().stream().allMatch(tag -> tag.replaced().isEmpty());
-}
+    private boolean mayBeBootstrap() {
+        return restore.wanted().isEmpty()
+                && !restore.replace()
+                && seen.tag().stream().allMatch(tag -> tag.replaced().isEmpty());
+    }
 
-private Fix toRepeat(String when) {
-if (mayBeBootstrap()) {
-return Fix.on(restore.on(), when + "continue it", OwnCommand.BOOTSTRAP).then(UNLESS_BY_HAND);
-}
+    private Fix toRepeat(String when) {
+        if (mayBeBootstrap()) {
+            return Fix.on(restore.on(), when + "continue it", OwnCommand.BOOTSTRAP)
+                    .then(UNLESS_BY_HAND);
+        }
         return command()
                 .map(it -> Fix.on(restore.on(), when + "repeat it", it))
                 .orElseGet(() -> Fix.of(when + "run the same command again on " + restore.on()));
     }
 
     private Fix toBeginElsewhere() {
-if (mayBeBootstrap()) {
-return Fix.of("on each node, run", OwnCommand.BOOTSTRAP).then(UNLESS_BY_HAND);
-}
+        if (mayBeBootstrap()) {
+            return Fix.of("on each node, run", OwnCommand.BOOTSTRAP).then(UNLESS_BY_HAND);
+        }
         if (isAutomatic()) {
             return Fix.of(
                     "the automatic recovery begins again. Only if status says that it waits, run on one node",

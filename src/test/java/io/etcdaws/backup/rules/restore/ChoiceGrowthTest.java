@@ -1,47 +1,60 @@
 package io.etcdaws.backup.rules.restore;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.List;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.etcdaws.RewritingLoader;
 import io.etcdaws.Samples;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+
 /** Counts the methods of the program that a choice calls, for a backup and for one that is four times as large. */
 public class ChoiceGrowthTest {
-private static final AtomicLong CALLS = new AtomicLong();
-private static final RewritingLoader COUNTING = new RewritingLoader((type, method) -> type.contains("Test") ? method : new MethodVisitor(Opcodes.ASM9, method) {
-@Override
-public void visitCode() {
-super.visitCode();
-super.visitMethodInsn(Opcodes.INVOKESTATIC, ChoiceGrowthTest.class.getName().replace('.', '/'), "count", "()V", false);
-}
-});
+    private static final AtomicLong CALLS = new AtomicLong();
+    private static final RewritingLoader COUNTING = new RewritingLoader((type, method) -> type.contains("Test")
+            ? method
+            : new MethodVisitor(Opcodes.ASM9, method) {
+                @Override
+                public void visitCode() {
+                    super.visitCode();
+                    super.visitMethodInsn(
+                            Opcodes.INVOKESTATIC,
+                            ChoiceGrowthTest.class.getName().replace('.', '/'),
+                            "count",
+                            "()V",
+                            false);
+                }
+            });
 
-public static void count() {
-CALLS.incrementAndGet();
-}
+    public static void count() {
+        CALLS.incrementAndGet();
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"intact", "missing", "hidden", "suspect"})
-void theWorkGrowsAboutLinearlyIfEverySecondSnapshotIs(String state) throws Exception {
-long small = (long) COUNTING.call(getClass(), "callsFor", 100, state);
-long large = (long) COUNTING.call(getClass(), "callsFor", 400, state);
+    @ParameterizedTest
+    @ValueSource(strings = {"intact", "missing", "hidden", "suspect"})
+    void theWorkGrowsAboutLinearlyIfEverySecondSnapshotIs(String state) throws Exception {
+        long small = (long) COUNTING.call(getClass(), "callsFor", 100, state);
+        long large = (long) COUNTING.call(getClass(), "callsFor", 400, state);
 
-assertTrue(large > 2 * small && large < 5 * small, small + " calls became " + large);
-}
+        assertTrue(large > 2 * small && large < 5 * small, small + " calls became " + large);
+    }
 
-/** With the intents of a restore, of the recovery, of {@code status} and of {@code undo}. */
-static long callsFor(int snapshots, String state) {
-Inventory inventory = LargeBackup.of(snapshots, state);
-Terms terms = Intent.plainLatest().terms();
-CALLS.set(0);
-for (Intent intent : List.of(Intent.plainLatest(), new Intent.LastSnapshot(terms), Intent.at(Moment.atRevision(5L * snapshots)),
-Intent.at(Moment.endOf(Samples.CLUSTER)), new Intent.Named(inventory.all(Candidate.class).findFirst().orElseThrow(), terms))) {
-LargeBackup.choose(intent, inventory);
-}
-return CALLS.get();
-}
+    /** With the intents of a restore, of the recovery, of {@code status} and of {@code undo}. */
+    static long callsFor(int snapshots, String state) {
+        Inventory inventory = LargeBackup.of(snapshots, state);
+        Terms terms = Intent.plainLatest().terms();
+        CALLS.set(0);
+        for (Intent intent : List.of(
+                Intent.plainLatest(),
+                new Intent.LastSnapshot(terms),
+                Intent.at(Moment.atRevision(5L * snapshots)),
+                Intent.at(Moment.endOf(Samples.CLUSTER)),
+                new Intent.Named(inventory.all(Candidate.class).findFirst().orElseThrow(), terms))) {
+            LargeBackup.choose(intent, inventory);
+        }
+        return CALLS.get();
+    }
 }

@@ -1,51 +1,70 @@
 package io.etcdaws.backup.rules.restore;
 
-import java.util.ArrayList;
-import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.Samples;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.Group;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.etcdaws.model.advice.Problem;
-import io.etcdaws.Samples;
-import io.etcdaws.model.etcd.SnapshotId;
+
 /** A backup with a snapshot every 30 minutes. As a program, it prints the seconds of one choice, for {@code scripts/benchmark}. */
 public final class LargeBackup {
-private LargeBackup() {}
+    private LargeBackup() {}
 
-public static void main(String[] arguments) {
-Inventory inventory = of(Integer.parseInt(arguments[0]), "intact");
-long start = System.nanoTime();
-choose(Intent.plainLatest(), inventory);
-System.out.println((System.nanoTime() - start) / 1e9);
-}
+    public static void main(String[] arguments) {
+        Inventory inventory = of(Integer.parseInt(arguments[0]), "intact");
+        long start = System.nanoTime();
+        choose(Intent.plainLatest(), inventory);
+        System.out.println((System.nanoTime() - start) / 1e9);
+    }
 
-/** Every second snapshot has this state. The older half is of an earlier cluster. */
-static Inventory of(int snapshots, String state) {
-List<Finding> findings = new ArrayList<>();
-for (int number = snapshots; number > 0; number--) {
-SnapshotId id = new SnapshotId(2 * number > snapshots ? Samples.CLUSTER : new ClusterId(0xc0), Samples.T0.plusSeconds(1800L * number));
-String its = number % 2 == 0 ? state : "intact";
-findings.add(its.equals("hidden")
-? new Finding.Hidden(id.cluster(), Optional.of(id), "cannot read " + id, true, Optional.empty())
-: new Candidate(id.toString(), id.toString(), its.equals("suspect") ? Candidate.Kind.SUSPECT : Candidate.Kind.SNAPSHOT,
-new DataVersion(Optional.of(id.cluster()), 10L * number, id.at()), List.of()));
-if (its.equals("missing")) {
-findings.add(new Finding.Flaw(id.toString(), Finding.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
-}
-}
-Group group = new Group("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
-return new Inventory(Optional.of("s3://backup"), Optional.of(Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())), findings);
-}
+    /** Every second snapshot has this state. The older half is of an earlier cluster. */
+    static Inventory of(int snapshots, String state) {
+        List<Finding> findings = new ArrayList<>();
+        for (int number = snapshots; number > 0; number--) {
+            SnapshotId id = new SnapshotId(
+                    2 * number > snapshots ? Samples.CLUSTER : new ClusterId(0xc0),
+                    Samples.T0.plusSeconds(1800L * number));
+            String its = number % 2 == 0 ? state : "intact";
+            findings.add(
+                    its.equals("hidden")
+                            ? new Finding.Hidden(
+                                    id.cluster(), Optional.of(id), "cannot read " + id, true, Optional.empty())
+                            : new Candidate(
+                                    id.toString(),
+                                    id.toString(),
+                                    its.equals("suspect") ? Candidate.Kind.SUSPECT : Candidate.Kind.SNAPSHOT,
+                                    new DataVersion(Optional.of(id.cluster()), 10L * number, id.at()),
+                                    List.of()));
+            if (its.equals("missing")) {
+                findings.add(
+                        new Finding.Flaw(id.toString(), Finding.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
+            }
+        }
+        Group group =
+                new Group("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
+        return new Inventory(
+                Optional.of("s3://backup"),
+                Optional.of(Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())),
+                findings);
+    }
 
-/** Asks all that a plan or a refusal needs. */
-static List<?> choose(Intent intent, Inventory inventory) {
-List<Finding.Continuation> changes = new DataRanking(intent, inventory).toContinue().stream()
-.map(it -> new Finding.Continuation(it, it.version().revision() + 5, Optional.empty(), Optional.empty(), false, List.of())).toList();
-Choice choice = Choice.of(intent, inventory.with(changes));
-return List.of(choice.refusal(), choice.best().map(it -> List.of(choice.lines(it), choice.commandFor(it), choice.limit(it))));
-}
+    /** Asks all that a plan or a refusal needs. */
+    static List<?> choose(Intent intent, Inventory inventory) {
+        List<Finding.Continuation> changes = new DataRanking(intent, inventory)
+                .toContinue().stream()
+                        .map(it -> new Finding.Continuation(
+                                it, it.version().revision() + 5, Optional.empty(), Optional.empty(), false, List.of()))
+                        .toList();
+        Choice choice = Choice.of(intent, inventory.with(changes));
+        return List.of(
+                choice.refusal(),
+                choice.best().map(it -> List.of(choice.lines(it), choice.commandFor(it), choice.limit(it))));
+    }
 }
