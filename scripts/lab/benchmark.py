@@ -24,13 +24,14 @@ from statistics import median, quantiles
 from typing import Any
 
 from benchmarks.changes import changes, tenfold
+from benchmarks.choice import choice
 from benchmarks.clients import clients
 from benchmarks.compare import compare
 from benchmarks.etcd_client import Writer, ask, encode, fill, healthy
 from benchmarks.lab import AWS_CLI, KEYS, Lab, javas
 from benchmarks.namespace import namespace
 from benchmarks.recovery import recovery
-from benchmarks.release import release
+from benchmarks.release import release, release_backup
 from benchmarks.restore import restore
 from benchmarks.rows import Row, Run, compared, measure, spread
 from benchmarks.usage import usage
@@ -369,7 +370,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "once": once, "probe": probe, "memory": memory, "jar": jar, "decide": decide, "wait": wait,
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
-    "namespace": namespace, "usage": usage, "recovery": recovery,
+    "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup,
 }  # fmt: skip
 
 

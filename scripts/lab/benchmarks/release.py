@@ -1,11 +1,13 @@
-"""The row `release` of scripts/benchmark: this jar beside that of 75dae59c, each with its own launcher."""
+"""The rows `release` and `release-backup` of scripts/benchmark: this jar beside that of 75dae59c, each with its own launcher."""
 
 import argparse
 import os
+import shutil
 import subprocess
 from contextlib import ExitStack
 from pathlib import Path
 
+from benchmarks import changes
 from benchmarks.lab import Lab, javas
 from benchmarks.rows import Row, Run, compared, measure
 from support import JAR, LAUNCHER
@@ -49,3 +51,20 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
             compared(f"periodic mode, memory, JDK {name}", 1.05, "program", memory, "MB"),
         ]
     return rows
+
+
+def release_backup(lab: Lab, options: argparse.Namespace) -> list[Row]:
+    """Alternates the two in recording a workload, and in restoring it. Both use today's launcher."""
+    old = Path(shutil.copy(Path(os.environ["RELEASED_590DD1C4"], "target/etcd-aws.jar"), lab.work / "released.jar"))
+    jars = {"reference": old, "program": JAR}
+    recording: dict[str, list[float]] = {kind: [] for kind in jars}
+    restoring: dict[str, list[float]] = {kind: [] for kind in jars}
+    for _ in range(options.repetitions):
+        for kind, jar in jars.items():
+            (node,) = lab.group(1)
+            run = changes.Run(lab, node, options.revisions)
+            run.settings |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(javas()[1], jar))}
+            recording[kind].append(run.record(recording=True).cpu_seconds)
+            restoring[kind].append(run.restore()[0])
+            shutil.rmtree(run.home)
+    return [compared("recording, CPU time", 1.05, "program", recording), compared("restore, until the first write", 1.05, "program", restoring)]
