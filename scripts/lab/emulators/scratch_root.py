@@ -12,6 +12,7 @@ from pathlib import Path
 from support import ROOT, run, write
 
 RELEASED = ROOT / "src/test/resources/released"
+MEMORY = Path("/dev/shm")
 JDK = Path(shutil.which("java") or "java").resolve().parents[1]
 # $1 is the directory with the overlay, $2 this Python, $3 the command, $4 Java and $5 the jar. The launcher finds neither of the last two.
 ENTER = """cd "$1"
@@ -50,8 +51,8 @@ JAR = "io/etcdaws/node/setup/\n"
 class ScratchRoot:
     """The scripts of `sources` are at /sources, where commands start. Without `network`, commands reach no address."""
 
-    def __init__(self, sources: Path = ROOT, network: bool = False) -> None:
-        self.directory = Path(tempfile.mkdtemp(prefix="etcd-aws-root.", dir="/dev/shm"))
+    def __init__(self, sources: Path = ROOT, network: bool = False, parent: Path = MEMORY) -> None:
+        self.directory = Path(tempfile.mkdtemp(prefix="etcd-aws-root.", dir=parent))
         self.files = self.directory / "upper"
         self.jar = sources / "target/etcd-aws.jar"
         self.namespaces = ["--mount", "--pid", *([] if network else ["--net"])]

@@ -5,10 +5,11 @@ import re
 import sys
 import time
 import unittest
+from pathlib import Path
 
 import boto3
 
-from emulators.scratch_root import RELEASED, ScratchRoot
+from emulators.scratch_root import MEMORY, RELEASED, ScratchRoot
 from server import MOTO, aws_cli_settings, listen, serve
 
 CERTIFICATES = "/opt/etcd-aws/etcd-aws-certificates"
@@ -35,9 +36,9 @@ def package() -> bytes:
 
 
 class NodeTest(unittest.TestCase):
-    def node(self, commit: str = "", role: str = "member", network: bool = False) -> ScratchRoot:
+    def node(self, commit: str = "", role: str = "member", network: bool = False, parent: Path = MEMORY) -> ScratchRoot:
         """A machine with today's package, and with the files and data of a node of this commit. Its certificates never expire."""
-        root = ScratchRoot(network=network)
+        root = ScratchRoot(network=network, parent=parent)
         self.addCleanup(root.close)
         root.write("/stubs/time", f"export {FAKE_TIME} FAKETIME={WRITTEN_AT - int(time.time()):+}\n")
         root.stub("openssl", 'if [[ $1 == verify ]]; then set -- verify -no_check_time "${@:2}"; fi; exec /usr/bin/openssl "$@"')

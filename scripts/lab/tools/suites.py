@@ -4,6 +4,8 @@ They start in this order. Short ones come last, so that no processor is idle for
 because the many processes of a machine take the CPU time from integration tests.
 """
 
+import dataclasses
+
 from tools.suite import (
     Suite,
     Tools,
@@ -38,6 +40,10 @@ def python(name: str, features: str, jobs: str, tools: Tools = Tools.INTEGRATION
 
 def machines(name: str, features: str, jobs: str) -> Suite:
     return python(name, features, jobs, Tools.DEPLOY, needs_root=True)
+
+
+def with_own_mounts(suite: Suite) -> Suite:
+    return dataclasses.replace(suite, command=f"unshare --mount bash -e <<'END'\n{suite.command}\nEND")
 
 
 def slow_unit_tests(name: str, features: str, classes: list[str]) -> Suite:
@@ -84,7 +90,9 @@ ALL = [
     java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
     java("restore-bad-day", "backup", "BadDayRestoreIT"),
     java("restore-advice", "backup", "RestoreAdviceIT BackupConfigurationsIT EarlierGroupIT"),
-    java("advised-restore", "backup health", "AdvisedRestoreIT"),
+    java("advised-restore", "backup health", "AdvisedRestoreIT DifferingSurvivorIT"),
+    with_own_mounts(java("power", "backup membership", "PowerFailureIT", needs_root=True)),
+    with_own_mounts(python("power-of-node", "node", "power_failure", needs_root=True)),
     java("recovery", "backup", "RecoveryIT"),
     java("recording", "backup", "ContinuousBackupIT"),
     java("replay", "backup", "ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),

@@ -96,8 +96,38 @@ class AdvisedRestoreIT extends RestoringTest {
         Processes.Result refusal = survivor.run("snapshot", "restore", "latest", "--yes", "--output", "json");
         assertEquals(7, refusal.exitCode(), refusal::toString);
         assertSays(refusal.stdout(), "etcd cannot start on a node whose data directory is empty");
-run(survivor, restoresIn(awaitVerdict(emptied.get(0), "No quorum")).get(0));
-awaitValue("new", live.running());
+        run(survivor, restoresIn(awaitVerdict(emptied.get(0), "No quorum")).get(0));
+        awaitValue("new", live.running());
+    }
+
+    @Test
+    void theFirstRestoreOfANewGroupIsAdvisedAsBootstrapAfterAReboot() {
+        LabGroup old = groupOf(1).serving();
+        String source = "file://" + directory.resolve("old");
+        etcdctl(old.node(0), "put k copied");
+        old.node(0).run("snapshot", "save", source).succeeded();
+        old.node(0).terminate();
+        old.node(0).wipeData();
+        Processes.run("rm " + old.node(0).peersFile());
+        LabGroup group = groupOf(2);
+        LiveGroup live = live(
+                group,
+                it -> it.with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory.resolve("store"))
+                        .with("ETCD_AWS_BOOTSTRAP_RESTORE_FROM", source + "/" + old.name()));
+        live.withoutInvariants();
+        Processes.Running first = group.node(0).start("snapshot", "bootstrap");
+        Awaitility.await("the tag of the restore")
+                .failFast(() -> !first.process().isAlive())
+                .until(() -> group.cloud().tags().toString().contains("restoring "));
+        RecordingTest.kill(first);
+        group.nodes().forEach(live::switchOn);
+
+        assertSays(
+                awaitVerdict(group.node(0), "Restore not finished").toString(),
+                "\"command\":\"etcd-aws snapshot bootstrap\"");
+        group.node(0).run("snapshot", "bootstrap").succeeded();
+
+        awaitValue("copied", live.running());
     }
 
     private static JsonObject awaitVerdict(LabNode node, String beginning) {
