@@ -31,7 +31,7 @@ class StoreFaultTest {
 
     private final FakeClock clock = new FakeClock();
 
-    /** The calls are a regular expression for a method and a name. A download fails after its first bytes. */
+    /** The calls are a regular expression for a method and a name. A download fails before its last bytes. */
     private NodeWithKeys nodeWhoseStoreFails(String calls, Duration time) throws IOException {
         SnapshotStore files = BackupCase.INTACT.create(directory.resolve("store"));
         Instant end = clock.now.plus(time);
@@ -47,11 +47,11 @@ class StoreFaultTest {
                     return !method.getName().equals("open")
                             ? method.invoke(files, arguments)
                             : new FilterInputStream(files.open(name)) {
-                                private int reads;
+                                
 
                                 @Override
                                 public int read(byte[] into, int from, int length) throws IOException {
-                                    check.before(++reads > 3 ? "read " + name : "");
+                                    check.before(available() < 64 ? "read " + name : "");
                                     return super.read(into, from, Math.min(length, 16));
                                 }
                             };

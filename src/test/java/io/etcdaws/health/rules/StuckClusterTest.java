@@ -104,7 +104,7 @@ class StuckClusterTest {
                 .data("empty");
 
         Fix fix = fix(scene, CheckName.NODES, CheckName.CLUSTER);
-        assertEquals(List.of(OwnCommand.RESTORE_LATEST), fix.commands());
+        assertEquals(List.of(OwnCommand.RESTORE_WHAT_IS_LEFT), fix.commands());
         assertTrue(fix.toString().contains("still has its data (i-0000000a)"), fix::toString);
     }
 
