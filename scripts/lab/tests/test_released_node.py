@@ -91,3 +91,6 @@ class ReleasedNodeTest(unittest.TestCase):
 
     def test_what75dae59cOfferedStillWorks(self) -> None:
         self.check("75dae59c")
+
+    def test_what590dd1c4OfferedStillWorks(self) -> None:
+        self.check("590dd1c4")
