@@ -1,4 +1,4 @@
-"""The rows `release` and `release-backup` of scripts/benchmark: this jar beside that of 75dae59c, each with its own launcher."""
+"""The rows `release` and `release-backup` of scripts/benchmark: this jar beside that of 590dd1c4, each with its own launcher."""
 
 import argparse
 import os
@@ -17,7 +17,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two in one-shot mode, and runs them at the same time in periodic mode."""
     instances = lab.group(3)
     lab.etcds(instances)
-    old = Path(os.environ["RELEASED_75DAE59C"])
+    old = Path(os.environ["RELEASED_590DD1C4"])
     launchers = {"reference": old / "scripts/etcd-aws", "program": LAUNCHER}
     jars = {"reference": old / "target/etcd-aws.jar", "program": JAR}
     rows = []

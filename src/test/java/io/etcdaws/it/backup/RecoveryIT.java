@@ -29,10 +29,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lost cluster comes back by itself, and only if the rule allows it. */
 class RecoveryIT extends WholeProgramTest {
-    private static final String LAST_RELEASE = "75dae59c";
     private static final String AUTOMATIC = "ETCD_AWS_RECOVERY_AUTOMATIC";
     private static final String AFTER = "ETCD_AWS_RECOVERY_AFTER";
     private static final String WAITS = "the automatic recovery waits, because ";
@@ -138,15 +139,16 @@ class RecoveryIT extends WholeProgramTest {
         group.assertRecoveredFrom("backup", group.node(0));
     }
 
-    @Test
-    void aNodeOfTheLastReleaseKeepsItsNewerDataAndObeysARecovery() {
+    @ParameterizedTest
+    @ValueSource(strings = {"75dae59c", "590dd1c4"})
+    void aNodeOfAReleaseKeepsItsNewerDataAndObeysARecovery(String commit) {
         LabGroup lab = groupOf(3);
-        LabNode old = lab.node(0).withRelease(LAST_RELEASE);
+        LabNode old = lab.node(0).withRelease(commit);
         Set<LabNode> released = new HashSet<>(Set.of(old));
         RecoveringGroup group = recovering(lab, node -> {
             node.with("ETCD_AWS_CHANGES_INTERVAL", "off");
             if (released.contains(node)) {
-                node.without(AUTOMATIC).without(AFTER); // It refuses unknown variables.
+                node.without(AUTOMATIC).without(AFTER); // 75dae59c refuses these variables.
             }
         });
         LiveGroup live = group.live();
@@ -160,7 +162,7 @@ class RecoveryIT extends WholeProgramTest {
         group.writeAndAwaitSign();
         List.of(old, group.node(2)).forEach(live::terminate);
         List<LabNode> obeying =
-                List.of(lab.launch().withRelease(LAST_RELEASE), lab.launch().withRelease(LAST_RELEASE));
+                List.of(lab.launch().withRelease(commit), lab.launch().withRelease(commit));
         released.addAll(obeying);
         obeying.forEach(live::join);
         // Both have written the tag to confirm the restore, and the record is still there.
