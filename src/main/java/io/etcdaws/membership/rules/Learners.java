@@ -36,7 +36,7 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
     }
 
     /**
-     * A voter at the terminate hook waits for its replacement, and removes its member before it ends. That leaves the time to rebuild the
+     * A voter that drains, or is at the terminate hook, removes its member before it ends. That leaves the time to rebuild the
      * learner from the data of the majority.
      */
     private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
@@ -51,7 +51,7 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
         return instance.expected()
                 || (instance.state() == InstanceState.RUNNING
                         && instance.lifecycle()
-                                .filter(it -> it.waitsAt(Transition.TERMINATING))
+                                .filter(it -> it.precedesTerminateHook() || it.waitsAt(Transition.TERMINATING))
                                 .isPresent());
     }
 

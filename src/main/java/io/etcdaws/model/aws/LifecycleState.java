@@ -30,8 +30,13 @@ public record LifecycleState(String apiName) {
     }
 
     /** Whether the next state waits at the terminate hook, if the group has one. */
-    boolean precedesTerminateHook() {
+    public boolean precedesTerminateHook() {
         return apiName.endsWith("Terminating") || apiName.equals("Warmed:Pending");
+    }
+
+    /** The group checks the health of an instance only in this state. */
+    public boolean isInService() {
+        return apiName.equals("InService");
     }
 
     public boolean rebootsWithNewRootVolume() {

@@ -571,6 +571,17 @@ final class RegressionSimulationTest {
     }
 
     @Test
+    void aCopyOfWrongValuesGetsNoVoteWhileTheRightVotersDrain() {
+        KeptSchedule.of(1, 5, Version.V3_5, 120_000, Option.HOOKS, Option.DRAINING)
+                .at(40_000, Kind.DIVERGE_AND_DAMAGE, 0, 20)
+                .at(41_000, Kind.RETIRE, 2, 1)
+                .at(41_000, Kind.RETIRE, 3, 1)
+                .at(41_000, Kind.RETIRE, 4, 1)
+                .assertReaches(
+                        "Terminating[^:].*Terminating[^:].*Terminating[^:].*to have the same data as a majority");
+    }
+
+    @Test
     void aCopyOfWrongValuesIsRebuiltWhileTheHookHoldsTheRightVoters() {
         KeptSchedule.of(
                         -3362565241343645362L,

@@ -51,7 +51,9 @@ class NewVotesTest {
         "InService, c, WAIT_FOR_OTHERS",
         "Terminating:Wait, c, WAIT_FOR_OTHERS",
         "Terminating:Proceed, c, PROMOTE_LEARNER",
-        "Terminating, c, PROMOTE_LEARNER"
+        "Terminating, c, WAIT_FOR_OTHERS",
+        "Terminating, a b c, PROMOTE_LEARNER",
+        "Warmed:Pending, c, WAIT_FOR_OTHERS"
     })
     void aDisputedLearnerWaitsUnlessTheQuorumNeedsIt(String lifecycle, String disputed, Rule rule) {
         Scene scene = scene("b voter, " + lifecycle).disputed(disputed.split(" "));
