@@ -111,6 +111,14 @@ class LaunchHookTest {
     }
 
     @Test
+    void aShutdownEndsTheHeartbeats() {
+        assertEquals(EXPIRES, why(tagged().desired(0)));
+        Scene restoring = untagged("b not-serving").tag(RESTORE_ON_B).desired(0);
+        assertEquals(EXPIRES, why(restoring));
+        assertEquals(EXPIRES, whyWithoutObservation(restoring));
+    }
+
+    @Test
     void withoutAnObservationOnlyARestoreInTheTagCounts() {
         assertEquals(RESTORING, whyWithoutObservation(untagged("b not-serving").tag(RESTORE_ON_B)));
         assertEquals(EXPIRES, whyWithoutObservation(tagged("b not-serving")));

@@ -31,7 +31,7 @@ public final class LaunchHook {
 
     /** Why the hook is extended; empty if it is not. */
     public static Optional<String> whyExtended(Observation seen, Policy policy) {
-        if (!holds(seen.group(), seen.self().id())) {
+        if (!isWorthHolding(seen.group(), seen.self().id())) {
             return Optional.empty();
         }
         if (UnfinishedRestore.in(seen).isPresent()) {
@@ -51,8 +51,13 @@ public final class LaunchHook {
     public static Optional<String> whyExtended(Group group, InstanceId self) {
         return group.clusterTag()
                 .flatMap(ClusterTag::restore)
-                .filter(any -> holds(group, self))
+                .filter(any -> isWorthHolding(group, self))
                 .map(any -> RESTORING);
+    }
+
+    /** A group that is shut down or deleted may wait for the hook before it terminates the instance. */
+    private static boolean isWorthHolding(Group group, InstanceId self) {
+        return group.desiredCapacity() > 0 && holds(group, self);
     }
 
     /** Whether the instance waits at the hook on its way into service, and not into the warm pool. */
@@ -74,7 +79,7 @@ public final class LaunchHook {
      * Whether the instances that this node cannot read may be a quorum. Without a member list, one is enough. An instance at the launch
      * hook does not count, because a healthy voter would have completed the hook.
      */
-    private static boolean mayServeUnseen(FoundClusters found, Observation seen) {
+    public static boolean mayServeUnseen(FoundClusters found, Observation seen) {
         long unreadable = seen.otherInstances()
                 .filter(other -> other.state() == InstanceState.RUNNING && !holds(seen.group(), other.id()))
                 .flatMap(other -> seen.etcdOn(other).stream())
