@@ -82,7 +82,7 @@ public sealed interface PeerState {
      * A member that answers on its client port.
      *
      * @param self its member id
-     * @param members its member list; empty for a learner, which does not report it
+     * @param members its member list; empty for a healthy learner
      * @param leader the leader that it sees, if any
      * @param healthy whether a read through a quorum succeeded
      * @param version its etcd version, such as {@code 3.5.16}

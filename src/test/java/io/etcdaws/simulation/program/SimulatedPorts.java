@@ -20,6 +20,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.Quota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -191,6 +192,9 @@ abstract class SimulatedPorts
         SimulatedEtcd member = etcdAt(address)
                 .filter(SimulatedEtcd::serves)
                 .orElseThrow(() -> new EtcdException(EtcdException.Kind.TIMED_OUT, "no answer in time"));
+        if (member.own().filter(Member::learner).isPresent()) {
+            throw new EtcdException(EtcdException.Kind.LEARNER, "rpc not supported for learner");
+        }
         return new MemberSnapshot(
                         member.disk.cluster,
                         member.self(),

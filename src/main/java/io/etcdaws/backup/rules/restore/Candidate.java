@@ -77,8 +77,10 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
 
     /** The data of an etcd that has reported its revision. One that etcd has found to be corrupt is never fetched. */
     public static Candidate running(InstanceId on, PeerState.MemberWithData member, long revision, Observation seen) {
+        // A learner refuses the calls for a snapshot. Its file can be copied while no cluster serves.
         boolean provides = member instanceof PeerState.Serving serving
-                && !serving.database().corrupt();
+                && !serving.database().corrupt()
+                && (!serving.learner() || seen.clusters().serves());
         boolean own = seen.isSelf(on);
         return new Candidate(
                 on.value(),

@@ -63,6 +63,9 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
 
     /** Collects what the member reports in time. */
     private CompletionStage<PeerState> readMember(Found found) {
+        if (found.status().learner()) {
+            return readLearner(found);
+        }
         MembersApi api = found.api();
         if (found.status().leader().isEmpty()) {
             // Without a leader, requests that need a quorum would time out.
@@ -82,6 +85,20 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
                         ? clientPort.healthy()
                         : completedFuture(false));
         return collect(found, confirmed.exceptionallyCompose(failure -> local), healthy);
+    }
+
+    /** A learner lists the members only on its peer port. That list is needed only without a quorum, when no voter may be left to give one. */
+    private CompletionStage<PeerState> readLearner(Found found) {
+        CompletionStage<Boolean> health = found.status().leader().isEmpty()
+                ? completedFuture(false)
+                : clientPort.healthy().exceptionally(failure -> false);
+        // A learner keeps the name of a dead leader, and its health check may then use up the time of the probe.
+        CompletionStage<List<Member>> list = peerPort.readClusterInfo()
+                .thenApply(info -> info.cluster().equals(found.status().cluster()) ? info.members() : List.<Member>of())
+                .exceptionally(failure -> List.of());
+        return health.thenCompose(healthy -> healthy
+                ? completedFuture(serving(found, List.of(), true))
+                : list.thenApply(members -> serving(found, members, false)));
     }
 
     private static CompletionStage<PeerState> collect(

@@ -233,6 +233,19 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     }
 
     @Test
+    void aLearnerWithoutQuorumGivesTheListOfItsPeerPort() {
+        serving(clientPort, "3.5.16")
+                .on(STATUS, Transcripts.STATUS_LEARNER)
+                .on(LIST, error35(503, 14, "etcdserver: rpc not supported for learner"))
+                .on("GET /health", Transcripts.NO_LEADER_35);
+        Transcripts.peerPort(peerPort, "3.5.0");
+        Serving seen = assertServing();
+        assertFalse(seen.healthy());
+        assertEquals(
+                List.of("n2", "n1"), seen.members().stream().map(Member::name).toList());
+    }
+
+    @Test
     void aLearnerServesWithoutAList() {
         serving(clientPort, "3.5.16")
                 .on(STATUS, Transcripts.STATUS_LEARNER)
