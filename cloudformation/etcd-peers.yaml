@@ -177,7 +177,8 @@ Parameters:
     AllowedValues: ['no', 'yes']
     Description: >-
       If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost, and old
-      locks return. A change replaces the instances one by one. See docs/recovery.md.
+      locks return. To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes.
+      A change replaces the instances one by one. See docs/recovery.md.
   BundleUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'

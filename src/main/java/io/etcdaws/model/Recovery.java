@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * @param at when the restore began
  * @param revision the last revision of the lost cluster that was restored
  * @param completeUntil the data has every write that was acknowledged before this time
- * @param lostAt when the instances of the quorum were terminated
+ * @param lostAt when the instances of the quorum were terminated, or stopped for good
  */
 public record Recovery(Instant at, Source source, long revision, Instant completeUntil, Instant lostAt) {
     private static final int RADIX = 36;
@@ -51,7 +51,7 @@ public record Recovery(Instant at, Source source, long revision, Instant complet
     }
 
     public String loss() {
-        return "Writes since " + completeUntil + " may be lost. The quorum was terminated "
+        return "Writes since " + completeUntil + " may be lost. The quorum was stopped or terminated "
                 + unproven().toSeconds() + " s later";
     }
 

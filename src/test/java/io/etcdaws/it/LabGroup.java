@@ -71,6 +71,16 @@ public final class LabGroup {
         return addNode(cloud.add());
     }
 
+    /** Lets the group act by itself once, and returns the nodes of its new instances. */
+    public List<LabNode> advance() {
+        cloud.advance();
+        return cloud.inGroup().stream()
+                .filter(it ->
+                        it.isOn() && nodes.stream().noneMatch(node -> node.id().equals(it.id())))
+                .map(this::addNode)
+                .toList();
+    }
+
     public LabNode launchAt(String address) {
         return addNode(cloud.addAt(address));
     }

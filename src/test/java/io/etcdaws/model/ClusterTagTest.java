@@ -133,7 +133,7 @@ class ClusterTagTest {
         assertEquals(List.of("c1"), ClusterTag.parse(served.toString()).replaced());
         assertEquals(
                 "at 2026-12-31T03:15:00Z, with revision 1798449046565003 from the backup. Writes since 2026-12-31T03:12:00Z may be lost."
-                        + " The quorum was terminated 9 s later",
+                        + " The quorum was stopped or terminated 9 s later",
                 served.recovery().orElseThrow().describe());
         assertEquals("c1", restoring.served(new ClusterId(0xc1)).toString());
     }

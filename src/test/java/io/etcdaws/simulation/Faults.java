@@ -190,6 +190,14 @@ final class Faults {
                         .forEach(world::reboot);
             }
             case LOSE_MAJORITY_SLOWLY -> majorityWithout(machine, machines).forEach(it -> aws.terminate(it, millis));
+            case IMPAIR_MAJORITY -> majorityWithout(machine, machines).forEach(aws::impair);
+            case IMPAIR_ALL -> machines.forEach(aws::impair);
+            case STOP_MAJORITY ->
+                (machines.size() == 1 ? machines : majorityWithout(machine, machines)).forEach(aws::stop);
+            case TERMINATE_BESIDE_LEARNER -> {
+                aws.setDesired(aws.desired + 1);
+                world.recoveryFaults.terminateBesideLearner(machine);
+            }
             case LOSE_MINORITY ->
                 machines.stream().skip(machines.size() / 2 + 1).forEach(aws::terminate);
             case FORGET_TERMINATED -> aws.machines().forEach(it -> it.forgotten = it.state == InstanceState.TERMINATED);

@@ -292,6 +292,23 @@ public final class Mutant {
                         .nodes(1)
                         .with(Option.RECOVERY, Option.RECORDING)
                         .caughtBy("RecoveredDataIsRecent");
+            case RECOVERY_KEEPS_TO_MAX_LOSS ->
+                then(Kind.BUCKET_FAILS, 0, 20_000, 21_000, 1_850)
+                        .then(Kind.LOSE_ALL, 0, 1_865_000, 1_870_000)
+                        .nodes(1)
+                        .with(Option.RECOVERY, Option.RECORDING, Option.LONG_MAX_LOSS)
+                        .caughtBy("RecoveredDataIsRecent");
+            case A_STOP_DATES_THE_LOSS ->
+                then(Kind.STOP_MAJORITY, 0, 40_000, 41_000)
+                        .nodes(1)
+                        .lasting(300_000)
+                        .with(Option.RECOVERY, Option.RECORDING, Option.HOOKS)
+                        .caughtBy("LostClusterComesBack");
+            case LAUNCH_HOOK_BLOCKS_NO_REPLACEMENT ->
+                then(Kind.IMPAIR_MAJORITY, 0, 40_000, 41_000)
+                        .lasting(750_000)
+                        .with(Option.RECOVERY, Option.RECORDING, Option.HOOKS, Option.LONG_MAX_LOSS)
+                        .caughtBy("LostClusterComesBack");
             // The job then fails at its record, because a quorum that exists has no time of loss.
             case RECOVERY_NEEDS_LOST_QUORUM ->
                 then(Kind.BREAK_SETUP, 0, 20_000, 21_000, 40)
@@ -383,7 +400,11 @@ public final class Mutant {
     }
 
     private Mutant lastingLong() {
-        lasting = 150_000;
+        return lasting(150_000);
+    }
+
+    private Mutant lasting(long millis) {
+        lasting = millis;
         return this;
     }
 

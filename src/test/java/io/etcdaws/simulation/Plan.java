@@ -2,6 +2,7 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.recovery.RecoveryPlans;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -81,6 +82,8 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         RECOVERY(0),
         /** Every other instance has it off nevertheless. */
         RECOVERY_ON_SOME(0),
+        /** {@code recovery.max-loss} has the value that the manual gives for failed hardware. */
+        LONG_MAX_LOSS(0),
         /** EC2 does not say when an instance was terminated. */
         EC2_OMITS_TIMES(0);
 
@@ -200,6 +203,10 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
     /** Whether the program examines the data before each start of etcd. */
     public boolean examinesData() {
         return dataSeen() && decidesStarts();
+    }
+
+    public Duration maxLoss() {
+        return Duration.ofMinutes(has(Option.LONG_MAX_LOSS) ? 30 : 1);
     }
 
     public boolean has(Option option) {

@@ -403,9 +403,9 @@ public final class Simulation implements EtcdModel.Watcher {
         convergedAt = -1;
     }
 
-    /** A machine has been stopped, or terminated. */
+    /** A machine has been stopped or terminated, or its hardware has failed. */
     public void ended(SimulatedInstance machine) {
-        note(machine.id.value(), "ends: " + machine.state);
+        note(machine.id.value(), "ends: " + machine.state + (machine.impaired ? ", impaired" : ""));
         halt(machine);
     }
 

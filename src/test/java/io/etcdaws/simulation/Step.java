@@ -211,6 +211,12 @@ public record Step(long at, Kind kind, int who, int amount) {
 
         /** EC2 terminates most instances, and they are shutting down for that many seconds. */
         LOSE_MAJORITY_SLOWLY,
+        /** The hardware of most instances fails. The group replaces them after some minutes, one at a time. */
+        IMPAIR_MAJORITY,
+        /** The same for all instances. */
+        IMPAIR_ALL,
+        /** EC2 stops most instances, or the only one, and the group replaces them. */
+        STOP_MAJORITY,
         /** EC2 terminates as many instances as a quorum can spare. */
         LOSE_MINORITY,
         /** EC2 forgets the instances that are terminated by now. */
@@ -236,6 +242,8 @@ public record Step(long at, Kind kind, int who, int amount) {
         NAME_BY_HAND,
         /** A package starts etcd with its default ids on each machine without data. An operator removes that data when all faults stop. */
         START_WITH_DEFAULT_IDS,
+        /** The group grows. EC2 terminates the instance as soon as a learner serves. */
+        TERMINATE_BESIDE_LEARNER,
         /** The store loses the data of its newest snapshot, and keeps the description. */
         LOSE_NEWEST_SNAPSHOT,
         /** A client writes when the program, after its next snapshot, first asks another member for its revision. */

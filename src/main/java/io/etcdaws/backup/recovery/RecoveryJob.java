@@ -109,7 +109,12 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     private State look(State before, Occasion occasion) {
         Instant began = parts.clock().instant();
         Recovering rule = new Recovering(
-                occasion.seen(), LastSigns.NONE, before.ended(), occasion.agreement(), parts.wallClock());
+                occasion.seen(),
+                LastSigns.NONE,
+                before.ended(),
+                occasion.agreement(),
+                parts.settings().maxLoss(),
+                parts.wallClock());
         Optional<Countdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
         try (RestoreAccess access = restores.get()) {
@@ -159,7 +164,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         Instant asked = parts.clock().instant();
         Instant then = store.isPresent() ? store.get().now() : parts.wallClock();
         if (store.isPresent()) {
-            life = life.and(new SignFiles(store.get().group()).read(then));
+            life = life.and(new SignFiles(store.get().group(), known.maxLoss()).read(then));
         }
         Recovering rule = known.knowing(life);
         Set<InstanceId> ids = rule.toLookUp();

@@ -2,6 +2,7 @@ package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdTool;
 import java.io.Closeable;
@@ -13,4 +14,7 @@ public interface RestoreAccess extends Closeable {
     EtcdTool tool() throws CommandFailed;
 
     Restore.Target target() throws CommandFailed;
+
+    /** Puts this instance in service, and returns what AWS has done, for the log. */
+    String completeLaunchHook(Observation seen) throws CommandFailed;
 }

@@ -2,6 +2,9 @@ package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -34,6 +37,12 @@ public record SessionAccess(Session session) implements RestoreAccess, RestorePo
     @Override
     public Restore.Target target() throws CommandFailed {
         return Restore.Target.toReplace(session.settings());
+    }
+
+    @Override
+    public String completeLaunchHook(Observation seen) throws CommandFailed {
+        return ClusterAccess.of(session)
+                .callAws(actions -> actions.complete(seen.self(), seen.group().name(), Transition.LAUNCHING));
     }
 
     @Override

@@ -38,8 +38,10 @@ final class SignFiles {
 
     private final SnapshotStore store;
     private final String directory;
+    private final Duration maxLoss;
 
-    SignFiles(StoredGroup group) {
+    SignFiles(StoredGroup group, Duration maxLoss) {
+        this.maxLoss = maxLoss;
         this.store = group.store();
         this.directory = "@alive/" + group.directory();
     }
@@ -53,22 +55,22 @@ final class SignFiles {
     }
 
     LastSigns read(Instant now) throws IOException {
-        LastSigns found = new LastSigns(list(now), List.of());
+        LastSigns found = new LastSigns(listSince(now.minus(LISTED).minus(maxLoss)), List.of());
         Optional<SignOfLife> latest = found.latest();
         return latest.isEmpty() ? found : new LastSigns(found.signs(), membersAt(latest.get()));
     }
 
     /** Deletes the signs that a later one has made useless. */
     void prune(SignOfLife later) throws IOException {
-        for (SignOfLife sign : list(later.at())) {
-            if (sign.at().plus(LastSigns.KEPT).isBefore(later.at())) {
+        for (SignOfLife sign : listSince(later.at().minus(LISTED))) {
+            if (sign.at().plus(LastSigns.keptFor(maxLoss)).isBefore(later.at())) {
                 store.delete(directory + nameOf(sign));
             }
         }
     }
 
-    private List<SignOfLife> list(Instant now) throws IOException {
-        return store.listAfter(directory, TIME.format(now.minus(LISTED)), MOST_FILES).stream()
+    private List<SignOfLife> listSince(Instant first) throws IOException {
+        return store.listAfter(directory, TIME.format(first), MOST_FILES).stream()
                 .flatMap(name -> parse(name).stream())
                 .toList();
     }

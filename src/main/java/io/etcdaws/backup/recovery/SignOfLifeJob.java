@@ -115,7 +115,8 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
                     Instant told = snapshots.now();
                     ahead = Optional.of(Duration.between(parts.clock().instant(), told));
                 }
-                SignFiles files = new SignFiles(snapshots.group());
+                SignFiles files =
+                        new SignFiles(snapshots.group(), parts.settings().maxLoss());
                 SignOfLife sign = signOf(read, asked, ahead).orElseThrow();
                 files.write(sign, members);
                 if (cleansUp) {
@@ -127,7 +128,9 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
             failure = Optional.of(JobFailure.reason(e));
         }
         LastSigns life = signOf(read, asked, ahead)
-                .map(sign -> before.life().and(new LastSigns(List.of(sign), members)))
+                .map(sign -> before.life()
+                        .and(new LastSigns(List.of(sign), members))
+                        .pruned(parts.settings().maxLoss()))
                 .orElse(before.life());
         return new State(life, nextSign, nextCleanup, ahead, failure);
     }

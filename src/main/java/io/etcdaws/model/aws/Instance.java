@@ -12,7 +12,8 @@ import java.util.Set;
  * @param lifecycle its lifecycle state; empty if it is not in the group
  * @param address the address of its etcd, on the primary network interface; empty until it has one
  * @param aliases all its other addresses and DNS names
- * @param endedAt when its termination began, if EC2 says so
+ * @param startedAt when it was launched, or last started after a stop
+ * @param endedAt when its stop or termination began, if EC2 says so
  */
 public record Instance(
         InstanceId id,
@@ -21,6 +22,7 @@ public record Instance(
         Optional<Address> address,
         Set<Address> aliases,
         String zone,
+        Optional<Instant> startedAt,
         Optional<Instant> endedAt) {
     public Instance {
         aliases = Set.copyOf(aliases);
@@ -33,7 +35,7 @@ public record Instance(
             Optional<Address> address,
             Set<Address> aliases,
             String zone) {
-        this(id, lifecycle, state, address, aliases, zone, Optional.empty());
+        this(id, lifecycle, state, address, aliases, zone, Optional.empty(), Optional.empty());
     }
 
     /** An instance that EC2 does not know. */

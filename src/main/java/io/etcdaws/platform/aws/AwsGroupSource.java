@@ -130,6 +130,14 @@ public final class AwsGroupSource implements GroupSource {
                 .findFirst()
                 .orElse(listed);
         String zone = it.zone().isEmpty() ? listed.zone() : it.zone();
-        return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone, it.endedAt());
+        return new Instance(
+                it.id(),
+                listed.lifecycle(),
+                it.state(),
+                it.address(),
+                it.aliases(),
+                zone,
+                it.startedAt(),
+                it.endedAt());
     }
 }

@@ -49,13 +49,21 @@ record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described,
         names().forEach(name -> parse(name).ifPresent(aliases::add));
         address.ifPresent(aliases::remove);
         Optional<String> zone = Optional.ofNullable(described.placement()).map(Placement::availabilityZone);
-        return new Instance(id(), Optional.empty(), state(), address, aliases, zone.orElse(""), endedAt());
+        return new Instance(
+                id(),
+                Optional.empty(),
+                state(),
+                address,
+                aliases,
+                zone.orElse(""),
+                Optional.ofNullable(described.launchTime()),
+                endedAt());
     }
 
     private Optional<Instant> endedAt() {
         Matcher time = TIME_OF_REASON.matcher(Objects.toString(described.stateTransitionReason(), ""));
         try {
-            return state().terminal() && time.find()
+            return (state().terminal() || state() == InstanceState.STOPPED) && time.find()
                     ? Optional.of(Instant.parse(time.group(1) + "T" + time.group(2) + "Z"))
                     : Optional.empty();
         } catch (DateTimeParseException e) {

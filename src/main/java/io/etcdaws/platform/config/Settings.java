@@ -27,6 +27,7 @@ import org.slf4j.event.Level;
  * @param etcdLog the file with the output of etcd; empty if that is in the journal
  * @param watchInterval the pause between two reads of the notices in the instance metadata
  * @param recoverAfter the time between the proof of a loss and its automatic recovery; empty if that is off
+ * @param maxLoss the longest time whose writes an automatic recovery may give up
  * @param libraries the settings of Pekko
  * @param warnings allowed but questionable settings
  */
@@ -45,6 +46,7 @@ public record Settings(
         SnapshotPart snapshots,
         ChangesPart changes,
         Optional<Duration> recoverAfter,
+        Duration maxLoss,
         Optional<InetSocketAddress> managementAddress,
         LogPart log,
         Config libraries,
@@ -113,6 +115,7 @@ public record Settings(
                 snapshots,
                 changes,
                 recoverAfter,
+                maxLoss,
                 managementAddress,
                 log,
                 libraries,

@@ -64,6 +64,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 snapshots(),
                 changes(),
                 recoverAfter(dataDirectory, policy),
+                reader.duration("recovery.max-loss"),
                 reader.listenAddress("management.address"),
                 new LogPart(reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
                 reader.libraries(),

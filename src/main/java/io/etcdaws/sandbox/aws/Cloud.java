@@ -6,6 +6,7 @@ import static io.etcdaws.sandbox.aws.CloudInstance.PENDING_WAIT;
 import static io.etcdaws.sandbox.aws.CloudInstance.RETURNING_WAIT;
 import static io.etcdaws.sandbox.aws.CloudInstance.RUNNING;
 import static io.etcdaws.sandbox.aws.CloudInstance.SHUTTING_DOWN;
+import static io.etcdaws.sandbox.aws.CloudInstance.STOPPED;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATED;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_PROCEED;
@@ -13,6 +14,7 @@ import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_WAIT;
 import static io.etcdaws.sandbox.aws.CloudInstance.WARMED;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,6 +48,11 @@ public final class Cloud {
     private final InstantSource clock;
     private final List<CloudInstance> instances = new ArrayList<>();
     private final Map<String, String> tags = new TreeMap<>();
+
+    /** When the group stops waiting for each impaired instance to recover. */
+    private final Map<String, Instant> unhealthyFrom = new TreeMap<>();
+
+    private Duration terminateTimeout = HOOK_TIMEOUT;
     private boolean hooks = true;
     private boolean refreshing;
     private int desired;
@@ -117,6 +124,10 @@ public final class Cloud {
         hooks = present;
     }
 
+    public synchronized void setTerminateTimeout(Duration timeout) {
+        terminateTimeout = timeout;
+    }
+
     synchronized List<String> hooks() {
         return hooks ? List.of(LAUNCH_HOOK, TERMINATE_HOOK) : List.of();
     }
@@ -173,6 +184,16 @@ public final class Cloud {
         }
     }
 
+    /** Stops an instance. The group replaces it at once, through the terminate hook. */
+    public synchronized void stop(String id) {
+        move(known(id), known(id).lifecycle(), STOPPED);
+    }
+
+    /** Fails the status checks of an instance, which EC2 still reports as running. The group waits before it replaces it; AWS does for some minutes. */
+    public synchronized void impair(String id, Duration wait) {
+        unhealthyFrom.put(known(id).id(), clock.instant().plus(wait));
+    }
+
     /** Replaces all instances one by one. */
     public synchronized void refresh() {
         if (refreshing) {
@@ -223,6 +244,7 @@ public final class Cloud {
 
     public synchronized void advance() {
         instances().forEach(this::advance);
+        replaceImpaired();
         scale();
         replace();
     }
@@ -233,9 +255,32 @@ public final class Cloud {
             move(instance, "", TERMINATED);
         } else if (instance.lifecycle().equals(PENDING) && age.compareTo(TRANSITION) >= 0) {
             move(instance, booted(), RUNNING);
-        } else if (instance.runs() && instance.lifecycle().endsWith(":Wait") && age.compareTo(HOOK_TIMEOUT) >= 0) {
+        } else if (instance.state().equals(STOPPED) && instance.counts()) {
+            terminate(instance);
+        } else if (!instance.over()
+                && instance.lifecycle().endsWith(":Wait")
+                && age.compareTo(timeoutOf(instance)) >= 0) {
             move(instance, TERMINATING_PROCEED, SHUTTING_DOWN);
         }
+    }
+
+    private Duration timeoutOf(CloudInstance held) {
+        return held.lifecycle().equals(PENDING_WAIT) ? HOOK_TIMEOUT : terminateTimeout;
+    }
+
+    /** A small group replaces one impaired instance at a time, and waits until the new one is in service. */
+    private void replaceImpaired() {
+        if (isWhole()) {
+            matching(it -> it.inService()
+                            && !clock.instant().isBefore(unhealthyFrom.getOrDefault(it.id(), Instant.MAX)))
+                    .stream()
+                    .findFirst()
+                    .ifPresent(this::terminate);
+        }
+    }
+
+    private boolean isWhole() {
+        return matching(CloudInstance::inService).size() == desired && inGroup().size() == desired;
     }
 
     private void scale() {
@@ -248,9 +293,7 @@ public final class Cloud {
 
     /** Replaces the next instance when the group is complete. */
     private void replace() {
-        boolean whole = matching(CloudInstance::inService).size() == desired
-                && inGroup().size() == desired;
-        if (!refreshing || !whole) {
+        if (!refreshing || !isWhole()) {
             return;
         }
         matching(it -> it.counts() && it.number() <= lastToReplace).stream()

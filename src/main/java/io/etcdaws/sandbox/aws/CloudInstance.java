@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param lifecycle empty after it has left the group
  * @param state its state in EC2, such as {@code running}
  * @param since when it reached its lifecycle state
- * @param endedAt when its termination began in EC2
+ * @param endedAt when its stop or termination began in EC2
  */
 public record CloudInstance(
         int number,
@@ -19,6 +19,7 @@ public record CloudInstance(
         String lifecycle,
         String state,
         Instant since,
+        Instant launchedAt,
         Optional<Instant> endedAt) {
     static final String PENDING = "Pending";
     static final String PENDING_WAIT = "Pending:Wait";
@@ -29,11 +30,12 @@ public record CloudInstance(
     static final String RETURNING_WAIT = "Warmed:Pending:Wait";
     static final String WARMED = "Warmed:Running";
     static final String RUNNING = "running";
+    static final String STOPPED = "stopped";
     static final String SHUTTING_DOWN = "shutting-down";
     static final String TERMINATED = "terminated";
 
     public CloudInstance(int number, String address, String zone, String lifecycle, String state, Instant since) {
-        this(number, address, zone, lifecycle, state, since, Optional.empty());
+        this(number, address, zone, lifecycle, state, since, since, Optional.empty());
     }
 
     public String id() {
@@ -83,7 +85,8 @@ public record CloudInstance(
     }
 
     CloudInstance moved(String newLifecycle, String newState, Instant now) {
-        Optional<Instant> ended = isOver(newState) ? Optional.of(endedAt.orElse(now)) : Optional.empty();
-        return new CloudInstance(number, address, zone, newLifecycle, newState, now, ended);
+        Instant began = over() || newState.equals(state) ? endedAt.orElse(now) : now;
+        Optional<Instant> ended = isOver(newState) || newState.equals(STOPPED) ? Optional.of(began) : Optional.empty();
+        return new CloudInstance(number, address, zone, newLifecycle, newState, now, launchedAt, ended);
     }
 }

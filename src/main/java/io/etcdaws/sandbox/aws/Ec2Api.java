@@ -6,6 +6,7 @@ import static io.etcdaws.sandbox.aws.Xml.text;
 
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -61,6 +62,7 @@ record Ec2Api(Cloud cloud) {
         return text("instanceId", instance.id())
                 + element("instanceState", text("name", instance.state()))
                 + text("reason", instance.endedAt().map(REASON::format).orElse(""))
+                + text("launchTime", instance.launchedAt().truncatedTo(ChronoUnit.SECONDS))
                 + element("placement", text("availabilityZone", instance.zone()))
                 + (instance.over() ? "" : text("vpcId", "vpc-00000001") + text("privateIpAddress", instance.address()));
     }

@@ -10,6 +10,7 @@ import io.etcdaws.backup.jobs.PruneJob;
 import io.etcdaws.backup.jobs.RecordJob;
 import io.etcdaws.backup.jobs.RestorableJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
+import io.etcdaws.backup.recovery.LaunchHookJob;
 import io.etcdaws.backup.recovery.RecoveryJob;
 import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.recovery.SignOfLifeJob;
@@ -100,6 +101,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("restorable", RestorableJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
             new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
+            new Entry<>("launch-hook", it -> new LaunchHookJob(it, it.restores())),
             new Entry<>(
                     "compare",
                     it -> new CompareJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),

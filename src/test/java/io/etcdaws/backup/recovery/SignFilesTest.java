@@ -17,6 +17,7 @@ import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,8 @@ class SignFilesTest {
 
     @TempDir
     Path location;
+
+    private Duration maxLoss = Duration.ofMinutes(1);
 
     @Test
     void readsAllSignsWithTheMembersOfTheLatest() throws IOException {
@@ -74,6 +77,22 @@ class SignFilesTest {
         assertTrue(Files.exists(file("notes.txt")));
     }
 
+    @Test
+    void keepsTheSignsThatALongerLimitNeedsForUpToAnHour() throws IOException {
+        maxLoss = Duration.ofHours(12);
+        List<SignOfLife> all = List.of(sign(0, 1), sign(400, 2), sign(4000, 3));
+        for (SignOfLife sign : all) {
+            files().write(sign, List.of(VOTER));
+        }
+
+        files().prune(all.get(2));
+
+        assertEquals(all.subList(1, 3), files().read(T0.plus(maxLoss)).signs());
+        assertEquals(
+                all.subList(1, 3),
+                new LastSigns(all, List.of(VOTER)).pruned(maxLoss).signs());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "end\n", "1 voter i-0000000a\n", "1 voter i-0000000a\n2 vo\nend\n"})
     void refusesAListThatMayLackAMember(String content) throws IOException {
@@ -86,7 +105,7 @@ class SignFilesTest {
     }
 
     private SignFiles files() {
-        return new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd"));
+        return new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd"), maxLoss);
     }
 
     private Path file(String name) {

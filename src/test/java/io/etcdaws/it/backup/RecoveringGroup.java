@@ -92,6 +92,15 @@ final class RecoveringGroup {
         lost.forEach(any -> live.join());
     }
 
+    /** Leaves it to the emulated group to terminate these nodes, and to launch others. */
+    void awaitReplacementOf(List<LabNode> failed) {
+        Awaitility.await("the group to replace its instances").until(() -> {
+            live.group().advance().forEach(live::join);
+            live.running().stream().filter(it -> live.lifecycle(it).isEmpty()).forEach(live::terminate);
+            return failed.stream().noneMatch(live.running()::contains);
+        });
+    }
+
     String tag() {
         return Objects.requireNonNull(live.group().cloud().tags().get("etcd-aws:cluster-id"));
     }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.recovery.Recovering;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -41,7 +40,8 @@ class RecoveryIT extends WholeProgramTest {
     /** Longer than {@code recovery.after} and the pause between two looks. */
     private static final Duration TIME_TO_BEGIN = Duration.ofSeconds(10);
 
-    private static final Duration NOT_RECENT = Recovering.RECENT.plusSeconds(3);
+    /** Longer than the default of {@code recovery.max-loss}. */
+    private static final Duration NOT_RECENT = Duration.ofSeconds(63);
 
     @Test
     void theLastMemberRecoversOnceNoMemberHangsAndThePauseEndsButNotTwiceInAnHour() {

@@ -27,12 +27,14 @@ class Ec2InstanceTest {
     @CsvSource({
         "terminated, User initiated (2026-12-31 03:12:09 GMT), 2026-12-31T03:12:09Z",
         "shutting-down, Service initiated (2026-12-31 03:12:09 GMT), 2026-12-31T03:12:09Z",
-        "stopped, User initiated (2026-12-31 03:12:09 GMT),",
+        "stopped, User initiated (2026-12-31 03:12:09 GMT), 2026-12-31T03:12:09Z",
+        "running, User initiated (2026-12-31 03:12:09 GMT),",
         "terminated, User initiated (2026-13-31 03:12:09 GMT),",
         "terminated, User initiated,",
         "terminated,,"
     })
-    void readsTheTimeOfATerminationFromItsReason(String state, @Nullable String reason, @Nullable Instant expected) {
+    void readsTheTimeOfAStopOrTerminationFromItsReason(
+            String state, @Nullable String reason, @Nullable Instant expected) {
         Instance described = instance.state(it -> it.name(state))
                 .stateTransitionReason(reason)
                 .build();
@@ -40,6 +42,15 @@ class Ec2InstanceTest {
         assertEquals(
                 Optional.ofNullable(expected),
                 new Ec2Instance(described, IpFamily.AUTO).toInstance().endedAt());
+    }
+
+    @Test
+    void readsTheTimeOfTheLastStart() {
+        Instance described = instance.launchTime(Instant.EPOCH).build();
+
+        assertEquals(
+                Optional.of(Instant.EPOCH),
+                new Ec2Instance(described, IpFamily.AUTO).toInstance().startedAt());
     }
 
     private static InstanceNetworkInterface nic(

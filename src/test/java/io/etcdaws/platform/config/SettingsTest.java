@@ -116,6 +116,7 @@ final class SettingsTest {
             changes.retention             | 7d                    | changes.retention              | PT24H -> PT168H
             recovery.automatic            | on                    | recoverAfter                   | none -> PT5M
             recovery.after                | 5m                    | recoverAfter                   | none -> PT5M
+            recovery.max-loss             | 30m                   | maxLoss                        | PT1M -> PT30M
             snapshot.endpoint             | http://127.0.0.1:8333 | snapshots.endpoint             | none -> http://127.0.0.1:8333
             snapshot.encryption           | aes256                | snapshots.encryption           | none -> AES256
             management.address            | off                   | managementAddress              | 127.0.0.1/<unresolved>:2378 -> none

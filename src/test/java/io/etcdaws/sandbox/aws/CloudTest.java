@@ -56,6 +56,35 @@ class CloudTest {
     }
 
     @Test
+    void waitsForImpairedInstancesAndReplacesTheNextOnlyWhenTheLastReplacementIsInService() {
+        inService();
+        cloud.setTerminateTimeout(Duration.ofMinutes(5));
+        cloud.impair("i-00000001", Duration.ofMinutes(3));
+        cloud.impair("i-00000002", Duration.ofMinutes(3));
+        assertEquals(List.of("1 InService running", "2 InService running", "3 InService running"), after(179));
+        assertEquals(List.of("1 Terminating:Wait running", "2 InService running"), after(1).subList(0, 2));
+        assertEquals("1 Terminating:Wait running", after(299).get(0));
+        after(1);
+        assertEquals(
+                List.of("1  terminated", "2 InService running", "3 InService running", "4 Pending:Wait running"),
+                after(60));
+        completeAll();
+        assertEquals("2 Terminating:Wait running", after(0).get(1));
+    }
+
+    @Test
+    void replacesStoppedInstancesAtOnceAndReportsOnlyTheTimeOfTheLatestChange() {
+        inService();
+        Instant stop = now;
+        cloud.stop("i-00000001");
+        cloud.stop("i-00000002");
+        assertEquals(List.of("1 Terminating:Wait stopped", "2 Terminating:Wait stopped"), after(1).subList(0, 2));
+        assertEquals(stop, cloud.instances().get(0).endedAt().orElseThrow());
+        assertEquals("1 Terminating:Proceed shutting-down", after(600).get(0));
+        assertEquals(now, cloud.instances().get(0).endedAt().orElseThrow());
+    }
+
+    @Test
     void scalesInByTheOldest() {
         inService();
         cloud.setDesired(2);

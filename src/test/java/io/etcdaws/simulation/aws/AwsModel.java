@@ -13,6 +13,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,6 +34,10 @@ import java.util.stream.Stream;
  */
 public final class AwsModel {
     public static final long REMEMBERED = 30_000;
+
+    /** In milliseconds: how long the group waits for an impaired instance to recover. */
+    public static final long UNTIL_UNHEALTHY = 120_000;
+
     private static final long POLL_INTERVAL = 4_000;
     private static final long DRAINING = 30_000;
     private static final int WEIGHT = 4;
@@ -43,6 +48,7 @@ public final class AwsModel {
     private final Map<InstanceId, SimulatedInstance> machines = new LinkedHashMap<>();
     private final Deque<Address> freed = new ArrayDeque<>();
     private final Deque<Moment> history = new ArrayDeque<>();
+    private final Deque<SimulatedInstance> unhealthy = new ArrayDeque<>();
     private final WarmPoolModel warmPool;
     private final Map<String, String> otherTags = new HashMap<>();
     private int launched;
@@ -181,8 +187,7 @@ public final class AwsModel {
             return;
         }
         machine.state = InstanceState.SHUTTING_DOWN;
-        machine.endedAt = Optional.of(world.time.instant().truncatedTo(ChronoUnit.SECONDS))
-                .filter(any -> !world.plan.has(Option.EC2_OMITS_TIMES));
+        machine.endedAt = timeOfReason();
         freed.add(machine.address);
         world.ended(machine);
         changed();
@@ -192,9 +197,31 @@ public final class AwsModel {
         });
     }
 
+    private Optional<Instant> timeOfReason() {
+        return world.plan.has(Option.EC2_OMITS_TIMES) ? Optional.empty() : Optional.of(inSeconds());
+    }
+
+    private Instant inSeconds() {
+        return world.time.instant().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** The hardware fails. The instance neither answers nor completes a hook any more. */
+    public void impair(SimulatedInstance machine) {
+        machine.impaired = true;
+        world.ended(machine);
+        world.time.after(UNTIL_UNHEALTHY, () -> {
+            if (machine.lifecycle.equals("Pending:Wait")) {
+                proceed(machine); // This skips the rest of its launch hook, which would outlast the schedule.
+            } else {
+                unhealthy.add(machine);
+            }
+        });
+    }
+
     public void stop(SimulatedInstance machine) {
         if (machine.runs()) {
             machine.state = InstanceState.STOPPED;
+            machine.endedAt = timeOfReason();
             world.ended(machine);
             changed();
         }
@@ -202,10 +229,16 @@ public final class AwsModel {
 
     public void start(SimulatedInstance machine) {
         if (machine.state == InstanceState.STOPPED) {
-            machine.state = InstanceState.RUNNING;
+            switchOn(machine);
             changed();
             world.started(machine);
         }
+    }
+
+    private void switchOn(SimulatedInstance machine) {
+        machine.state = InstanceState.RUNNING;
+        machine.startedAt = Optional.of(inSeconds());
+        machine.endedAt = Optional.empty();
     }
 
     public void standby(SimulatedInstance machine, boolean whether) {
@@ -267,7 +300,7 @@ public final class AwsModel {
         });
     }
 
-    private void proceed(SimulatedInstance machine) {
+    void proceed(SimulatedInstance machine) {
         move(machine, "Terminating:Proceed");
         terminate(machine);
         world.time.after(4_000, () -> {
@@ -286,6 +319,7 @@ public final class AwsModel {
     private void maintainCapacity() {
         if (!suspended) {
             replaceEnded();
+            replaceImpaired();
             scale();
         }
         world.time.after(POLL_INTERVAL / 2 + world.random.nextLong(POLL_INTERVAL), this::maintainCapacity);
@@ -293,10 +327,29 @@ public final class AwsModel {
 
     private void replaceEnded() {
         for (SimulatedInstance machine : serving()) {
-            if (machine.state.terminal() || machine.state == InstanceState.STOPPED) {
+            if (machine.state.terminal()) {
                 proceed(machine);
+            } else if (machine.state == InstanceState.STOPPED) {
+                replace(machine);
             }
         }
+    }
+
+    /** A small group replaces one impaired instance at a time, and waits until the new one is in service. */
+    private void replaceImpaired() {
+        unhealthy.removeIf(it -> !it.inGroup || it.isLeaving());
+        if (!unhealthy.isEmpty()
+                && serving().size() >= desired
+                && inGroup().noneMatch(it -> it.lifecycle.startsWith("Pending") || (it.impaired && it.isLeaving()))) {
+            replace(unhealthy.remove());
+        }
+    }
+
+    /** The terminate hook also holds an instance that cannot complete it. */
+    private void replace(SimulatedInstance machine) {
+        world.note("world", "the group replaces " + machine);
+        machine.target = "Terminated";
+        world.hooks.hold(machine, Transition.TERMINATING, "Terminating:Wait", () -> proceed(machine));
     }
 
     private void scale() {
@@ -360,7 +413,7 @@ public final class AwsModel {
         if (machine.state != InstanceState.PENDING) {
             return;
         }
-        machine.state = InstanceState.RUNNING;
+        switchOn(machine);
         if (machine.isWarm()) {
             warmPool.enter(machine, Transition.LAUNCHING);
         } else {
@@ -399,6 +452,14 @@ public final class AwsModel {
     /** An instance as EC2 and Auto Scaling describe it. */
     public static Instance instance(SimulatedInstance machine, Optional<LifecycleState> lifecycle) {
         Optional<Address> address = machine.state.terminal() ? Optional.empty() : Optional.of(machine.address);
-        return new Instance(machine.id, lifecycle, machine.state, address, Set.of(), machine.zone, machine.endedAt);
+        return new Instance(
+                machine.id,
+                lifecycle,
+                machine.state,
+                address,
+                Set.of(),
+                machine.zone,
+                machine.startedAt,
+                machine.endedAt);
     }
 }

@@ -3,6 +3,7 @@ package io.etcdaws.simulation.aws;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,6 +16,9 @@ public final class HookModel {
 
     /** Shorter than in the template. The model then puts the instance in service, so no promise depends on it. */
     private static final long LAUNCH_TIMEOUT = 60_000;
+
+    /** As in the template, which then terminates the instance. The replacement of impaired instances depends on that. */
+    private static final long UNTIL_ABANDONED = 1_200_000;
 
     /** Few faults outlast the template's timeout. So the checker expects a heartbeat within this time. */
     public static final long HEARTBEAT_DUE = 60_000;
@@ -33,7 +37,16 @@ public final class HookModel {
 
     /** Holds the instance in that state, if the group has hooks and the instance runs. Then it goes on. */
     void pass(SimulatedInstance machine, Transition hook, String state, Runnable next) {
-        if (world.plan.has(Option.HOOKS) && machine.runs()) {
+        if (machine.runs()) {
+            hold(machine, hook, state, next);
+        } else {
+            next.run();
+        }
+    }
+
+    /** The same for an instance in any state. */
+    void hold(SimulatedInstance machine, Transition hook, String state, Runnable next) {
+        if (world.plan.has(Option.HOOKS)) {
             world.aws.move(machine, state);
             start(machine, hook, state, world.time.now(), next);
         } else {
@@ -58,7 +71,14 @@ public final class HookModel {
         });
     }
 
-    private static long timeoutOf(Transition hook) {
+    private boolean abandonsAt(Transition hook) {
+        return hook == Transition.LAUNCHING && world.plan.has(Step.Kind.IMPAIR_MAJORITY, Step.Kind.IMPAIR_ALL);
+    }
+
+    private long timeoutOf(Transition hook) {
+        if (abandonsAt(hook)) {
+            return UNTIL_ABANDONED;
+        }
         return hook == Transition.TERMINATING ? TERMINATE_TIMEOUT : LAUNCH_TIMEOUT;
     }
 
@@ -66,7 +86,11 @@ public final class HookModel {
         if (hook == Transition.TERMINATING && holds(machine, hook)) {
             world.each(invariant -> invariant.expires(machine));
         }
-        complete(machine, hook);
+        if (abandonsAt(hook) && holds(machine, hook)) {
+            world.aws.proceed(machine);
+        } else {
+            complete(machine, hook);
+        }
     }
 
     public boolean holds(SimulatedInstance machine, Transition hook) {

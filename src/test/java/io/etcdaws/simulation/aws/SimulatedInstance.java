@@ -56,7 +56,13 @@ public final class SimulatedInstance {
 
     public InstanceState state = InstanceState.PENDING;
 
-    /** When its termination began, if EC2 says so. */
+    /** Whether its hardware has failed for good. EC2 still reports it as running. */
+    public boolean impaired;
+
+    /** When it was launched, or last started after a stop. */
+    Optional<Instant> startedAt = Optional.empty();
+
+    /** When its stop or termination began, if EC2 says so. */
     Optional<Instant> endedAt = Optional.empty();
 
     /** Whether EC2 has forgotten it. */
@@ -217,7 +223,7 @@ public final class SimulatedInstance {
     }
 
     public boolean runs() {
-        return state == InstanceState.RUNNING;
+        return state == InstanceState.RUNNING && !impaired;
     }
 
     public Node node() {

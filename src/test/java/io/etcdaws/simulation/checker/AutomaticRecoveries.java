@@ -35,7 +35,6 @@ import java.util.stream.Stream;
  * The reference is the model and the clients' record. Of the program, it reads only the record in the tag.
  */
 public final class AutomaticRecoveries extends Invariant {
-    private static final Duration RECENT = Duration.ofMinutes(1);
     private static final Duration BETWEEN_RECOVERIES = Duration.ofHours(1);
 
     /** The record has whole seconds. */
@@ -238,7 +237,7 @@ public final class AutomaticRecoveries extends Invariant {
             requireOrder(stated.completeUntil(), at, error, "OnlyTheStatedSecondsAreLost", lacks);
             requireOrder(lost.sentAt(), stated.lostAt().plus(ROUNDING), error, "OnlyTheStatedSecondsAreLost", lacks);
             requireOrder(
-                    recovery.lastAcknowledged.minus(RECENT).minus(ROUNDING),
+                    recovery.lastAcknowledged.minus(world.plan.maxLoss()).minus(ROUNDING),
                     at,
                     error,
                     "RecoveredDataIsRecent",

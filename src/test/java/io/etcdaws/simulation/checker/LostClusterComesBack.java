@@ -23,7 +23,13 @@ public final class LostClusterComesBack extends Invariant {
     /** In milliseconds: the time for a snapshot, the recording and two signs of life. */
     private static final long STEADY = 25_000;
 
-    private static final Set<Kind> LOSSES = EnumSet.of(Kind.LOSE_ALL, Kind.LOSE_MAJORITY, Kind.LOSE_MAJORITY_SLOWLY);
+    private static final Set<Kind> LOSSES = EnumSet.of(
+            Kind.LOSE_ALL,
+            Kind.LOSE_MAJORITY,
+            Kind.LOSE_MAJORITY_SLOWLY,
+            Kind.IMPAIR_MAJORITY,
+            Kind.IMPAIR_ALL,
+            Kind.STOP_MAJORITY);
 
     /** These end by themselves, and take neither data nor a proof. */
     private static final Set<Kind> PASSING = EnumSet.of(
@@ -114,7 +120,7 @@ public final class LostClusterComesBack extends Invariant {
     }
 
     private Stream<SimulatedInstance> survivors() {
-        return voters.stream().filter(it -> !it.state.terminal());
+        return voters.stream().filter(SimulatedInstance::runs);
     }
 
     private boolean isPlain() {
@@ -123,15 +129,20 @@ public final class LostClusterComesBack extends Invariant {
         boolean hasData = plan.has(Option.RECORDING)
                 || (survivors().findAny().isPresent() && !plan.has(Kind.TERMINATE_IN_RECOVERY));
         // Otherwise the proof is only in the memory of a process that was there at once.
-        boolean proofLasts = plan.has(Option.SNAPSHOTS) && !plan.has(Option.EC2_OMITS_TIMES);
+        boolean proofLasts =
+                plan.has(Option.SNAPSHOTS) && !plan.has(Option.EC2_OMITS_TIMES) && !plan.has(Kind.STOP_MAJORITY);
         boolean isUndisturbed = kinds.size() == 1
                 && survivors().allMatch(it -> it.bootedAt < plan.steps().get(0).at());
         // Each of them may have the newest data.
         boolean isOn = survivors().allMatch(it -> it.recovers)
                 && voters.stream().anyMatch(it -> it.recovers)
                 && (!plan.has(Option.RECOVERY_ON_SOME) || (isUndisturbed && voters.size() > 1));
+        // The group goes on only if each replacement completes its launch hook.
+        boolean isInTime = !plan.has(Kind.IMPAIR_MAJORITY, Kind.IMPAIR_ALL)
+                || (plan.has(Option.LONG_MAX_LOSS) && !plan.has(Option.RECOVERY_ON_SOME));
         return hasData
                 && isOn
+                && isInTime
                 && (proofLasts || isUndisturbed)
                 && !plan.has(Option.EC2_FORGETS)
                 // A restore refuses then, because a DNS name may lead to any new instance.

@@ -35,6 +35,45 @@ final class RecoverySimulationTest {
                 .assertReaches(BEGINS, fault + " strikes", IS_BACK);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, IMPAIR_ALL, 500000", "3, IMPAIR_MAJORITY, 800000", "3, IMPAIR_ALL, 1100000"})
+    void aClusterComesBackAfterItsHardwareHasFailed(int nodes, Kind failure, long replacedAt) {
+        KeptSchedule.of(
+                        1,
+                        nodes,
+                        Version.V3_5,
+                        replacedAt,
+                        Option.RECOVERY,
+                        Option.RECORDING,
+                        Option.HOOKS,
+                        Option.LONG_MAX_LOSS)
+                .at(LOSS + 10_000, failure, 0, 1)
+                .assertAlwaysReaches(1, "impaired", "the group replaces", BEGINS, IS_BACK, "converged");
+    }
+
+    @Test
+    void theDefaultLimitLeavesFailedHardwareToAnOperator() {
+        KeptSchedule.of(1, 1, Version.V3_5, 500_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS)
+                .at(LOSS + 10_000, Kind.IMPAIR_ALL, 0, 1)
+                .assertAlwaysReaches(
+                        1, "recovery.max-loss = 4..s would have been enough", "operator +the restore on .* is done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theDefaultLimitCoversStoppedInstances(int nodes) {
+        KeptSchedule.of(1, nodes, Version.V3_5, 380_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS)
+                .at(LOSS + 10_000, Kind.STOP_MAJORITY, 0, 1)
+                .assertAlwaysReaches(1, "ends: STOPPED", BEGINS, IS_BACK);
+    }
+
+    @Test
+    void aLearnerRecoversFromItsOwnDataAfterTheLossOfTheOnlyVoter() {
+        KeptSchedule.of(1, 1, Version.V3_5, 140_000, Option.RECOVERY, Option.SNAPSHOTS, Option.HOOKS)
+                .at(LOSS, Kind.TERMINATE_BESIDE_LEARNER, 0, 1)
+                .assertReaches("a learner serves", BEGINS + ".* from the last member", "converged");
+    }
+
     @Test
     void anOperatorsRestoreGoesFirstIfBothBeginAtOnce() {
         group(3).at(20_000, Kind.RESTORE_IN_RECOVERY, 1, 11)

@@ -111,6 +111,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                         new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.of(endpoint), Optional.empty()))
                 .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
                 .with("recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
+                .with("maxLoss", world.plan.maxLoss())
                 .build();
     }
 

@@ -9,6 +9,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.Threads;
@@ -96,6 +97,16 @@ final class RecoveryRun extends SimulatedPorts implements RestoreAccess {
         ids.stream().sorted().forEach(id -> answer.put(id, world.aws.describe(id)));
         pass(world.calls.awsLatency());
         return answer;
+    }
+
+    @Override
+    public String completeLaunchHook(Observation seen) throws CommandFailed {
+        pass(world.calls.awsLatency());
+        if (world.calls.awsFails()) {
+            throw new CommandFailed(ExitCode.AWS, "AWS does not answer");
+        }
+        world.note(machine.id.value(), "completes its launch hook without a member");
+        return world.hooks.complete(machine, Transition.LAUNCHING) ? "the group goes on" : "it waits for nothing";
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Injects the faults that wait for a step of an automatic restore. */
+/** Injects the faults that wait for a step of an automatic restore, or for a learner. */
 public final class RecoveryFaults {
     private final Simulation world;
     private final Deque<Step> waiting = new ArrayDeque<>();
@@ -22,6 +22,15 @@ public final class RecoveryFaults {
     /** Its steps count from the fault before it. */
     public void await(Step step) {
         waiting.add(step);
+    }
+
+    public void terminateBesideLearner(SimulatedInstance machine) {
+        if (world.etcd.anyProcess(it -> it.serves() && !it.voter())) {
+            world.note("world", "a learner serves");
+            world.aws.terminate(machine);
+        } else if (!world.quiet) {
+            world.time.after(50, () -> terminateBesideLearner(machine));
+        }
     }
 
     /** Counts a step of a restore. Returns whether a fault comes, for which the restore must wait a moment. */

@@ -4,6 +4,8 @@ import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.aws.AwsModel;
+import io.etcdaws.simulation.aws.HookModel;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,6 +41,9 @@ public final class RecoveryPlans {
     /** Longer than the countdown, and than the age of recent data. */
     private static final long LONG = 100_000;
 
+    /** The terminate hook of an instance that cannot complete it, and the minute in which a replacement holds its launch hook. */
+    private static final long REPLACEMENT = HookModel.TERMINATE_TIMEOUT + LONG;
+
     private static final int STEPS_OF_A_RESTORE = 70;
 
     private final SplittableRandom random;
@@ -55,7 +60,33 @@ public final class RecoveryPlans {
     public static Plan instead(Plan plan) {
         RecoveryPlans drawn = new RecoveryPlans(plan);
         drawn.drawSteps();
-        return new Plan(plan.seed(), plan.nodes(), plan.version(), drawn.optionsFrom(plan), drawn.steps, drawn.quietAt);
+        Set<Option> options = drawn.optionsFrom(plan);
+        // Drawn last, so that a seed keeps its other faults. These schedules are long, so they are few and small.
+        if (plan.nodes() <= 3 && drawn.oneIn(6)) {
+            drawn.delayTermination(options);
+        }
+        return new Plan(plan.seed(), plan.nodes(), plan.version(), options, drawn.steps, drawn.quietAt);
+    }
+
+    /** Lets the instances of the first loss fail or stop instead. The faults last until the group can have terminated them. */
+    private void delayTermination(Set<Option> options) {
+        steps.stream()
+                .filter(it -> it.kind() == Kind.LOSE_ALL || it.kind() == Kind.LOSE_MAJORITY)
+                .findFirst()
+                .ifPresent(loss -> {
+                    Kind kind = Kind.STOP_MAJORITY;
+                    if (!oneIn(3)) {
+                        kind = loss.kind() == Kind.LOSE_ALL ? Kind.IMPAIR_ALL : Kind.IMPAIR_MAJORITY;
+                        options.add(Option.LONG_MAX_LOSS);
+                        options.add(Option.SNAPSHOTS);
+                        options.remove(Option.RECOVERY_ON_SOME);
+                        quietAt += AwsModel.UNTIL_UNHEALTHY;
+                    }
+                    if (options.contains(Option.HOOKS)) {
+                        quietAt += REPLACEMENT * (kind == Kind.STOP_MAJORITY ? 1 : nodes);
+                    }
+                    steps.set(steps.indexOf(loss), new Step(loss.at(), kind, loss.who(), loss.amount()));
+                });
     }
 
     private Set<Option> optionsFrom(Plan plan) {

@@ -17,8 +17,10 @@ import java.util.stream.Stream;
 public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
     public static final LastSigns NONE = new LastSigns(List.of(), List.of());
 
-    /** An earlier sign cannot prove that data is recent. */
-    public static final Duration KEPT = Duration.ofMinutes(3);
+    private static final Duration MARGIN = Duration.ofMinutes(2);
+
+    /** Limits the number of signs: each node gives 360 in this time. */
+    private static final Duration LONGEST_LAG = Duration.ofHours(1);
 
     public LastSigns {
         signs = signs.stream()
@@ -32,14 +34,24 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
         return signs.stream().reduce((earlier, later) -> later);
     }
 
-    /** The signs of both, as far as they are still of use. */
+    /** How long a sign can prove that data which lacks later writes is recent. */
+    public static Duration keptFor(Duration maxLoss) {
+        return (maxLoss.compareTo(LONGEST_LAG) < 0 ? maxLoss : LONGEST_LAG).plus(MARGIN);
+    }
+
     public LastSigns and(LastSigns other) {
         LastSigns later = other.end().isBefore(end()) ? this : other;
+        return new LastSigns(Stream.concat(signs.stream(), other.signs.stream()).toList(), later.members);
+    }
+
+    /** Without the signs that are of no use any more. */
+    public LastSigns pruned(Duration maxLoss) {
+        Instant end = end();
         return new LastSigns(
-                Stream.concat(signs.stream(), other.signs.stream())
-                        .filter(it -> it.at().plus(KEPT).isAfter(later.end()))
+                signs.stream()
+                        .filter(it -> it.at().plus(keptFor(maxLoss)).isAfter(end))
                         .toList(),
-                later.members);
+                members);
     }
 
     private Instant end() {

@@ -35,12 +35,11 @@ import java.util.stream.Stream;
  * a plain {@code restore latest}, and has all of its own checks besides.
  *
  * @param agreement the verdict about this node's data
+ * @param maxLoss the longest time before the loss whose writes may be missing
  * @param now by the clock of the signs
  */
-public record Recovering(Observation seen, LastSigns life, Terminations ended, Agreement agreement, Instant now) {
-    /** The longest time before the loss whose writes may be missing. */
-    public static final Duration RECENT = Duration.ofMinutes(1);
-
+public record Recovering(
+        Observation seen, LastSigns life, Terminations ended, Agreement agreement, Duration maxLoss, Instant now) {
     /** A cluster that is lost again so soon has a cause that a restore does not mend. */
     private static final Duration BETWEEN_RECOVERIES = Duration.ofHours(1);
 
@@ -68,16 +67,16 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
     }
 
     public Recovering seeing(Observation later) {
-        return new Recovering(later, life, ended, agreement, now);
+        return new Recovering(later, life, ended, agreement, maxLoss, now);
     }
 
     public Recovering knowing(LastSigns signs) {
-        return new Recovering(seen, signs, ended, agreement, now);
+        return new Recovering(seen, signs, ended, agreement, maxLoss, now);
     }
 
     /** Adds an {@linkplain Terminations#with answer of EC2}, and moves on to its time. */
     public Recovering told(Collection<Instance> answer, Instant at, boolean isStoresTime) {
-        return new Recovering(seen, life, ended.with(answer, at, isStoresTime), agreement, at);
+        return new Recovering(seen, life, ended.with(answer, at, isStoresTime), agreement, maxLoss, at);
     }
 
     /** The instances that the rule needs EC2's answer about. */
@@ -283,13 +282,29 @@ public record Recovering(Observation seen, LastSigns life, Terminations ended, A
         Instant lastUnseen = lastUnseen(choice);
         Optional<Instant> complete = life.completeUntil(data.version())
                 .filter(any -> data.version().isOf(life.latest().orElseThrow().cluster()));
-        if (complete.filter(until -> !until.plus(RECENT).isBefore(lastUnseen)).isPresent()) {
+        Optional<Duration> unproven = lastUnseen.equals(Instant.MAX)
+                ? Optional.empty()
+                : complete.map(until -> Duration.between(until, lastUnseen));
+        if (unproven.filter(this::isWithinMaxLoss).isPresent()) {
             return Optional.empty();
         }
         return byHand("the best data (revision " + data.version().revision() + ") is not proven to be recent. "
                 + complete.map(until -> "It has all writes until " + seconds(until) + ", but the")
                         .orElse("It lacks later writes, and the")
-                + " cluster may have served until " + seconds(lastUnseen.isAfter(now) ? now : lastUnseen));
+                + " cluster may have served until " + seconds(lastUnseen.isAfter(now) ? now : lastUnseen)
+                + unproven.map(it -> ". recovery.max-loss = " + asSetting(it) + " would have been enough, but it is "
+                                + asSetting(maxLoss))
+                        .orElse(""));
+    }
+
+    private boolean isWithinMaxLoss(Duration unproven) {
+        return unproven.compareTo(maxLoss) <= 0;
+    }
+
+    /** Rounds up to whole seconds. */
+    private static String asSetting(Duration time) {
+        long seconds = time.plusSeconds(1).minusNanos(1).toSeconds();
+        return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
     }
 
     /**

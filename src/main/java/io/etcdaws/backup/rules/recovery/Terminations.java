@@ -11,21 +11,27 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
  * What EC2 has said about instances that can never run again. It forgets them after about an hour, and "not found" proves nothing.
  *
- * @param begun when the termination of each had begun, at the latest
+ * @param begun when the termination of each had begun, at the latest, or the stop that lasted until then
  * @param complete those that are terminated. An instance that is shutting down may still run etcd
+ * @param stops the instances that were seen stopped, and not running since. EC2 reports only the latest change of a state
  */
-public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> complete) {
-    public static final Terminations NONE = new Terminations(Map.of(), Set.of());
+public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> complete, Map<InstanceId, Stop> stops) {
+    public static final Terminations NONE = new Terminations(Map.of(), Set.of(), Map.of());
+
+    /** A stop, and the start before it. A start between two answers shows only in the time of the last start. */
+    public record Stop(Optional<Instant> startedAt, Instant at) {}
 
     public Terminations {
         begun = Map.copyOf(begun);
         complete = Set.copyOf(complete);
+        stops = Map.copyOf(stops);
     }
 
     /**
@@ -36,18 +42,34 @@ public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> compl
     public Terminations with(Collection<Instance> answer, Instant now, boolean isStoresTime) {
         Map<InstanceId, Instant> times = new HashMap<>(begun);
         Set<InstanceId> terminated = new HashSet<>(complete);
+        Map<InstanceId, Stop> stopped = new HashMap<>(stops);
         for (Instance instance : answer) {
-            if (instance.state().terminal()) {
-                Instant at = instance.endedAt()
-                        .filter(it -> isStoresTime && it.isBefore(now))
-                        .orElse(now);
-                times.merge(instance.id(), at, BinaryOperator.minBy(Instant::compareTo));
+            Instant at = stoppedSince(instance)
+                    .or(() -> instance.endedAt()
+                            .filter(it -> isStoresTime && it.isBefore(now) && !wasStartedAfter(it, instance)))
+                    .orElse(now);
+            switch (instance.state()) {
+                case SHUTTING_DOWN, TERMINATED ->
+                    times.merge(instance.id(), at, BinaryOperator.minBy(Instant::compareTo));
+                case STOPPED -> stopped.put(instance.id(), new Stop(instance.startedAt(), at));
+                case PENDING, RUNNING, STOPPING -> stopped.remove(instance.id());
+                case NOT_FOUND -> {}
             }
             if (isTerminated(instance)) {
                 terminated.add(instance.id());
             }
         }
-        return new Terminations(times, terminated);
+        return new Terminations(times, terminated, stopped);
+    }
+
+    private Optional<Instant> stoppedSince(Instance instance) {
+        return Optional.ofNullable(stops.get(instance.id()))
+                .filter(stop -> stop.startedAt().equals(instance.startedAt()))
+                .map(Stop::at);
+    }
+
+    private static boolean wasStartedAfter(Instant time, Instance instance) {
+        return instance.startedAt().filter(time::isBefore).isPresent();
     }
 
     private static boolean isTerminated(Instance instance) {

@@ -37,6 +37,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,6 +71,8 @@ class RecoveringTest {
     private Agreement agreement = Agreement.UNKNOWN;
     private Optional<Pause> pause = Optional.empty();
     private int desired = 3;
+    private Duration maxLoss = Duration.ofMinutes(1);
+    private int lastStart = -1000;
 
     @Test
     void restoresTheDataOfTheLastMember() {
@@ -219,6 +222,84 @@ class RecoveringTest {
         terminate(61, 2, 3);
 
         assertWaits("is not proven to be recent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void namesTheLimitWithWhichItRecoversFromFrozenInstances(int count) {
+        hadMembers(count);
+        signs = List.of(new SignOfLife(T0.plusMillis(300), CLUSTER, 100));
+        terminate(75, 2, 3);
+        assertWaits("recovery.max-loss = 75s would have been enough, but it is 1m");
+
+        maxLoss = Duration.ofSeconds(74);
+        assertWaits("is not proven to be recent");
+
+        maxLoss = Durations.parse("75s").orElseThrow();
+        assertEquals(maxLoss, recovery().unproven());
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = InstanceState.class, names = "TERMINATED", mode = EnumSource.Mode.EXCLUDE)
+    void noLimitGivesUpAMemberThatCouldReturn(InstanceState state) {
+        maxLoss = Duration.ofDays(30);
+        survives(1, 100);
+        report(state, 8, 2, 3);
+
+        assertWaits("may get its quorum back");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void datesTheLossAtAStopThatLastedUntilTheTermination(int count) {
+        hadMembers(count);
+        report(InstanceState.STOPPED, 5, 2, 3);
+        report(InstanceState.NOT_FOUND, 5, 2, 3);
+        terminate(80, 2, 3);
+
+        assertEquals(Duration.ofSeconds(5), recovery().unproven());
+    }
+
+    @Test
+    void aStopProvesNothingIfTheInstanceWasStartedBetweenTwoAnswers() {
+        hadMembers(1);
+        report(InstanceState.STOPPED, 5, 2);
+        lastStart = 20;
+        terminate(80, 2);
+
+        assertWaits("may have served until 2026-01-01T12:01:20Z");
+    }
+
+    @Test
+    void aReasonFromBeforeTheLastStartProvesNothing() {
+        hadMembers(1);
+        lastStart = 20;
+        terminate(5, 2);
+
+        assertWaits("may have served until " + NOW);
+    }
+
+    @Test
+    void anInstanceThatIsStillStoppingMayServe() {
+        hadMembers(1);
+        report(InstanceState.STOPPING, 5, 2);
+        terminate(80, 2);
+
+        assertWaits("may have served until 2026-01-01T12:01:20Z");
+    }
+
+    @Test
+    void restoresTheFileOfALearnerWhoseOnlyVoterIsTerminated() {
+        members = List.of(new Member(A.id(), A.name(), A.peerUrls(), A.clientUrls(), true), B);
+        PeerState.Serving learner = Samples.serving(CLUSTER, A.id(), members, Optional.of(B.id()), false, true);
+        nodes.put(1, learner);
+        own = DataDirectory.of(A.id(), CLUSTER);
+        data.add(Candidate.running(Samples.SELF.id(), learner, 103, seen()));
+        backup(100);
+        terminate(8, 2);
+
+        assertEquals(103, recovery().revision());
+        assertTrue(choice().chosen().orElseThrow().data().isOwnDatabase());
     }
 
     @Test
@@ -456,7 +537,7 @@ class RecoveringTest {
         return new SignOfLife(T0.plusSeconds(at), CLUSTER, revision);
     }
 
-    private static Instance instance(int number, InstanceState state, int since) {
+    private Instance instance(int number, InstanceState state, int since) {
         Instance running = Samples.instance(number);
         return new Instance(
                 running.id(),
@@ -465,6 +546,7 @@ class RecoveringTest {
                 running.address(),
                 Set.of(),
                 "a",
+                Optional.of(T0.plusSeconds(lastStart)),
                 Optional.of(T0.plusSeconds(since)));
     }
 
@@ -473,12 +555,22 @@ class RecoveringTest {
     }
 
     private void terminate(int at, int... numbers) {
+        report(InstanceState.TERMINATED, at, numbers);
+    }
+
+    private void report(InstanceState state, int at, int... numbers) {
         ended = ended.with(
-                IntStream.of(numbers)
-                        .mapToObj(it -> instance(it, InstanceState.TERMINATED, at))
-                        .toList(),
-                NOW,
-                true);
+                IntStream.of(numbers).mapToObj(it -> instance(it, state, at)).toList(), NOW, true);
+    }
+
+    /** Instance 2 was the only member, or 2 and 3 were members beside this node. */
+    private void hadMembers(int count) {
+        if (count == 1) {
+            members = List.of(B);
+            backup(100);
+        } else {
+            survives(1, 100);
+        }
     }
 
     private void loseAll(int at) {
@@ -513,7 +605,7 @@ class RecoveringTest {
 
     private Recovering rule() {
         List<Seat> seats = members.stream().map(it -> Seat.of(it, seen())).toList();
-        return new Recovering(seen(), new LastSigns(signs, seats), ended, agreement, NOW);
+        return new Recovering(seen(), new LastSigns(signs, seats), ended, agreement, maxLoss, NOW);
     }
 
     private Choice choice() {

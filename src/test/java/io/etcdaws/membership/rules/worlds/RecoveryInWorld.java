@@ -13,6 +13,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ record RecoveryInWorld(World world, List<Member> members) {
                 .flatMap(it -> it.instance().stream()
                         .map(id -> new Instance(id, Optional.empty(), it.state(), Optional.empty(), Set.of(), "a")))
                 .toList();
-        return new Recovering(seen, life, Terminations.NONE, Agreement.UNKNOWN, seen.now())
+        return new Recovering(seen, life, Terminations.NONE, Agreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
                 .told(answer, seen.now(), true)
                 .objection()
                 .isEmpty();

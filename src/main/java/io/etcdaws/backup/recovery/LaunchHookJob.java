@@ -1,0 +1,86 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.jobs.BackupParts;
+import io.etcdaws.backup.rules.recovery.BlockedReplacement;
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Completes this node's launch hook if an automatic recovery could otherwise wait for ever. {@link BlockedReplacement} decides. */
+public final class LaunchHookJob implements Job<LaunchHookJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(LaunchHookJob.class);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
+    private static final Duration DEADLINE = Duration.ofMinutes(5);
+
+    /**
+     * The times are on the monotonic clock.
+     *
+     * @param blockingSince empty unless the hook may block a replacement
+     */
+    public record State(Optional<Instant> blockingSince, Instant nextLook) {}
+
+    private final BackupParts parts;
+    private final Supplier<RestoreAccess> restores;
+
+    public LaunchHookJob(BackupParts parts, Supplier<RestoreAccess> restores) {
+        this.parts = parts;
+        this.restores = restores;
+    }
+
+    @Override
+    public State initial() {
+        return new State(Optional.empty(), Instant.MIN);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return BETWEEN_LOOKS;
+    }
+
+    @Override
+    public State observed(State state, Occasion occasion) {
+        Observation seen = occasion.seen();
+        return parts.settings().recoverAfter().isPresent() && new BlockedReplacement(seen).isPossible()
+                ? new State(Optional.of(state.blockingSince().orElse(seen.now())), state.nextLook())
+                : initial();
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        BlockedReplacement rule = new BlockedReplacement(occasion.seen());
+        boolean isDue = occasion.fresh()
+                && occasion.hasReached(state.nextLook())
+                && state.blockingSince().filter(rule::hasLasted).isPresent();
+        return Work.when(isDue, DEADLINE, () -> {
+            if (!rule.needsSigns() || haveSignsEnded(rule)) {
+                complete(rule);
+            }
+            return latest -> new State(latest.blockingSince(), occasion.now().plus(BETWEEN_LOOKS));
+        });
+    }
+
+    private boolean haveSignsEnded(BlockedReplacement rule) throws IOException {
+        if (parts.settings().snapshots().location().isEmpty()) {
+            return false;
+        }
+        Snapshots store = parts.store().snapshots(rule.seen());
+        Instant now = store.now();
+        return rule.haveEnded(new SignFiles(store.group(), parts.settings().maxLoss()).read(now), now);
+    }
+
+    private void complete(BlockedReplacement rule) throws CommandFailed, IOException {
+        try (RestoreAccess access = restores.get()) {
+            String done = access.completeLaunchHook(rule.seen());
+            log.info("{}; {}", rule.describe(), done);
+        }
+    }
+}
