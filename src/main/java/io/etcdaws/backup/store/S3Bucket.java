@@ -1,19 +1,24 @@
 package io.etcdaws.backup.store;
 
 import io.etcdaws.platform.aws.AwsSettings;
+import io.etcdaws.platform.aws.PekkoSdkHttpClient;
 import io.etcdaws.platform.aws.SdkTransport;
 import io.etcdaws.platform.config.S3Encryption;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +39,12 @@ final class S3Bucket implements AutoCloseable {
     /** For one part over a slow line. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    /** A small request usually takes a tenth of a second. The pauses between its copies double. */
+    private static final Duration UNTIL_FIRST_COPY = Duration.ofSeconds(3);
+
+    private static final Duration LONGEST_BETWEEN_COPIES = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT_OF_A_COPY = Duration.ofSeconds(5);
+
     /** One for the region, one for the credentials, and the one that works. */
     private static final int MOST_SIGNINGS = 3;
 
@@ -43,6 +54,8 @@ final class S3Bucket implements AutoCloseable {
     private final Optional<URI> endpoint;
     private final Optional<S3Encryption> encryption;
     private final SdkTransport transport;
+    private final Supplier<PekkoSdkHttpClient> httpOfCopies;
+    private final Map<String, S3AsyncClient> clientsOfCopies = new HashMap<>();
     private final Map<String, S3AsyncClient> clients = new HashMap<>();
     private volatile String region;
 
@@ -57,6 +70,7 @@ final class S3Bucket implements AutoCloseable {
         this.endpoint = endpoint;
         this.encryption = encryption;
         this.transport = new SdkTransport(system, settings, TIMEOUT);
+        this.httpOfCopies = () -> new PekkoSdkHttpClient(system, TIMEOUT_OF_A_COPY, settings.network());
         this.region = likelyRegion;
     }
 
@@ -93,8 +107,14 @@ final class S3Bucket implements AutoCloseable {
         return start(action, request).await();
     }
 
+    /** The same for a small request, see {@link Call#awaitSmall}. */
+    <T> T callSmall(String action, Function<S3AsyncClient, CompletableFuture<T>> request) throws IOException {
+        return start(action, request).awaitSmall();
+    }
+
     @Override
     public synchronized void close() {
+        clientsOfCopies.values().forEach(S3AsyncClient::close);
         clients.values().forEach(S3AsyncClient::close);
         transport.close();
     }
@@ -103,11 +123,24 @@ final class S3Bucket implements AutoCloseable {
         return clients.computeIfAbsent(in, this::newClient);
     }
 
+    /** It has its own connections, because all others may hang. */
+    private synchronized S3AsyncClient clientOfCopies(String in) {
+        return clientsOfCopies.computeIfAbsent(
+                in,
+                any -> builder(in, AwsRetryStrategy.doNotRetry())
+                        .httpClient(httpOfCopies.get())
+                        .build());
+    }
+
     private S3AsyncClient newClient(String in) {
         RetryStrategy retries = AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .retryOnException(failure ->
                         S3Refusal.in(failure).filter(S3Refusal::isTemporary).isPresent())
                 .build();
+        return builder(in, retries).build();
+    }
+
+    private S3AsyncClientBuilder builder(String in, RetryStrategy retries) {
         S3AsyncClientBuilder builder = transport
                 .configure(S3AsyncClient.builder(), in)
                 .overrideConfiguration(override -> override.retryStrategy(retries))
@@ -119,7 +152,7 @@ final class S3Bucket implements AutoCloseable {
                 .forcePathStyle(true)
                 .dualstackEnabled(false)
                 .fipsEnabled(false));
-        return builder.build();
+        return builder;
     }
 
     /** The answer to this request names the region, even if it is a refusal. */
@@ -146,9 +179,42 @@ final class S3Bucket implements AutoCloseable {
 
         /** Fails with an explanation; {@link S3Refusal#in} finds S3's own answer in it. */
         T await() throws IOException {
+            return await(() -> Threads.await(answer));
+        }
+
+        /**
+         * The same for a small request that does no harm if it arrives twice. While it has no answer, copies are sent. A shorter timeout
+         * would fail with a store that is only slow.
+         */
+        T awaitSmall() throws IOException {
+            return await(this::firstAnswer);
+        }
+
+        private T firstAnswer() {
+            CompletableFuture<T> first = answer.copy();
+            Duration pause = UNTIL_FIRST_COPY;
+            while (!Threads.endsWithin(first, pause)) {
+                log.debug("{} has no answer yet; sending it again", action);
+                CompletionStage<T> copy = request.apply(clientOfCopies(sentTo));
+                copy.whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        first.complete(result);
+                    } else if (S3Refusal.in(failure)
+                            .filter(S3Refusal::isAboutFile)
+                            .isPresent()) {
+                        first.completeExceptionally(failure);
+                    }
+                });
+                pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_BETWEEN_COPIES));
+            }
+            cancel();
+            return first.join();
+        }
+
+        private T await(Supplier<T> waiting) throws IOException {
             for (int signings = 1; ; signings++) {
                 try {
-                    return Threads.await(answer);
+                    return waiting.get();
                 } catch (CancellationException e) {
                     cancel();
                     throw e;

@@ -32,7 +32,7 @@ final class S3Download extends BulkInputStream {
         this.bucket = bucket;
         this.key = key;
         this.version = version;
-        Part first = get(0, null, ByteBuffer.allocate(0)).await();
+        Part first = get(0, null, ByteBuffer.allocate(0)).awaitSmall();
         this.etag = first.response().eTag();
         this.part = first.bytes();
         this.fetched = part.remaining();

@@ -77,6 +77,11 @@ record S3Refusal(int status, String code, String message, Optional<String> regio
         return status == 412 || code.equals("PreconditionFailed");
     }
 
+    /** Whether it says that the file exists, is missing or is empty. Another attempt would get the same answer. */
+    boolean isAboutFile() {
+        return isFailedCondition() || status == 404 || status == 416;
+    }
+
     /** Whether somebody else wrote or deleted a file of that name at the same moment. */
     boolean isConflict() {
         return status == 409 || code.equals("ConditionalRequestConflict");

@@ -55,7 +55,7 @@ public final class S3Store implements SnapshotStore {
 
     @Override
     public List<String> list(String below) throws IOException {
-        return whole(below, bucket.call("s3:ListBucket", s3 -> {
+        return whole(below, bucket.callSmall("s3:ListBucket", s3 -> {
             List<String> names = new ArrayList<>();
             return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name()).prefix(prefix + below))
                     .contents()
@@ -77,7 +77,7 @@ public final class S3Store implements SnapshotStore {
     @Override
     public List<String> listAfter(String directory, String after, int most) throws IOException {
         String start = prefix + directory;
-        return bucket.call("s3:ListBucket", s3 -> {
+        return bucket.callSmall("s3:ListBucket", s3 -> {
             List<String> names = new ArrayList<>();
             return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name())
                             .prefix(start)
@@ -94,7 +94,7 @@ public final class S3Store implements SnapshotStore {
     @Override
     public List<String> directories(String parent) throws IOException {
         String start = prefix + parent;
-        return whole(parent, bucket.call("s3:ListBucket", s3 -> {
+        return whole(parent, bucket.callSmall("s3:ListBucket", s3 -> {
             List<String> names = new ArrayList<>();
             return s3.listObjectsV2Paginator(
                             it -> it.bucket(bucket.name()).prefix(start).delimiter("/"))
@@ -110,7 +110,7 @@ public final class S3Store implements SnapshotStore {
     @Override
     public boolean has(String name) throws IOException {
         return bucket
-                .call(
+                .callSmall(
                         "s3:ListBucket",
                         s3 -> s3.listObjectsV2(it ->
                                 it.bucket(bucket.name()).prefix(prefix + name).maxKeys(1)))
@@ -152,9 +152,8 @@ public final class S3Store implements SnapshotStore {
     @Override
     public Instant tryToWrite() throws IOException {
         String key = prefix + UUID.randomUUID();
-        CreateMultipartUploadResponse upload = bucket.call(
-                "s3:PutObject",
-                s3 -> s3.createMultipartUpload(bucket.newUpload(key).build()));
+        CreateMultipartUploadResponse upload =
+                S3Upload.begin(bucket, bucket.newUpload(key).build());
         S3Upload.abort(bucket, key, upload.uploadId());
         return upload.sdkHttpResponse()
                 .firstMatchingHeader("Date")

@@ -11,16 +11,20 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /** Uploads part by part; one part is sent while the next is filled. A file that fits into one part needs a single request. */
@@ -81,12 +85,12 @@ final class S3Upload extends SnapshotStore.Upload {
 
     private void send() throws IOException {
         if (id.isEmpty()) {
-            var created = bucket.call(
-                    PUT,
-                    s3 -> s3.createMultipartUpload(bucket.newUpload(key)
+            var created = begin(
+                    bucket,
+                    bucket.newUpload(key)
                             .metadata(Map.of(WRITER, writer))
                             .checksumAlgorithm(ChecksumAlgorithm.SHA256)
-                            .build()));
+                            .build());
             id = Optional.of(created.uploadId());
         }
         awaitPart();
@@ -166,7 +170,7 @@ final class S3Upload extends SnapshotStore.Upload {
     private boolean putWhole() throws IOException {
         for (int conflicts = 0; ; conflicts++) {
             try {
-                bucket.call(
+                var call = bucket.start(
                         PUT,
                         s3 -> s3.putObject(
                                 bucket.newObject(key)
@@ -175,6 +179,11 @@ final class S3Upload extends SnapshotStore.Upload {
                                         .checksumSHA256(sha256(part, filled))
                                         .build(),
                                 body(part, filled)));
+                if (filled > SMALL_BYTES) {
+                    call.await();
+                } else {
+                    call.awaitSmall();
+                }
                 return true;
             } catch (IOException e) {
                 Optional<S3Refusal> refusal = S3Refusal.in(e);
@@ -190,7 +199,7 @@ final class S3Upload extends SnapshotStore.Upload {
     }
 
     private boolean isOwn() throws IOException {
-        var head = bucket.call(
+        var head = bucket.callSmall(
                 "s3:GetObject",
                 s3 -> s3.headObject(it -> it.bucket(bucket.name()).key(key)));
         return writer.equals(head.metadata().get(WRITER));
@@ -206,14 +215,35 @@ final class S3Upload extends SnapshotStore.Upload {
         }
     }
 
+    /** Begins an upload in parts. If copies of the request begin more uploads, those are discarded. */
+    static CreateMultipartUploadResponse begin(S3Bucket bucket, CreateMultipartUploadRequest request)
+            throws IOException {
+        AtomicReference<Optional<CreateMultipartUploadResponse>> first = new AtomicReference<>(Optional.empty());
+        return bucket.callSmall(
+                PUT,
+                s3 -> s3.createMultipartUpload(request)
+                        .thenApply(begun -> {
+                            var kept = first.updateAndGet(it -> it.or(() -> Optional.of(begun)))
+                                    .orElseThrow();
+                            if (!Objects.equals(kept.uploadId(), begun.uploadId())) {
+                                startAbort(bucket, request.key(), begun.uploadId());
+                            }
+                            return kept;
+                        })
+                        .copy()); // A cancellation must not skip the step above.
+    }
+
+    private static S3Bucket.Call<?> startAbort(S3Bucket bucket, String key, String upload) {
+        return bucket.start(
+                "s3:AbortMultipartUpload",
+                s3 -> s3.abortMultipartUpload(
+                        it -> it.bucket(bucket.name()).key(key).uploadId(upload)));
+    }
+
     /** Discards the parts of an upload, if S3 still has it. The request has its own thread, so that a cancellation does not end it. */
     static void abort(S3Bucket bucket, String key, String upload) throws IOException {
         CompletableFuture<?> aborted = Threads.start(
-                        "abort-upload",
-                        () -> bucket.call(
-                                "s3:AbortMultipartUpload",
-                                s3 -> s3.abortMultipartUpload(
-                                        it -> it.bucket(bucket.name()).key(key).uploadId(upload))))
+                        "abort-upload", () -> startAbort(bucket, key, upload).awaitSmall())
                 .result();
         try {
             Threads.await(aborted);

@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -434,6 +435,65 @@ class S3StoreTest {
     void aCancellationEndsTheWaitAndAbortsTheUpload(String operation, int aborts) {
         cancelDuring(operation, operation);
         assertEquals(aborts, requests("Abort").size());
+    }
+
+    /** The SDK's own second attempt would follow only after the timeout. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Put", "List", "Get", "Create", "Abort"})
+    @Tag("slow")
+    void sendsACopyOfASmallRequestThatGetsNoAnswer(String operation) throws IOException {
+        fail(operation, 1, ScriptedServer.HANG);
+
+        run(operation);
+
+        String attempt = requests(operation).get(1).header("amz-sdk-request").orElseThrow();
+        assertTrue(attempt.contains("attempt=1"), attempt);
+    }
+
+    @Test
+    @Tag("slow")
+    void aCopyRecognizesTheFileOfAnUploadWhoseAnswerWasLost() throws IOException {
+        String writer = "x-amz-meta-etcd-aws-writer";
+        fail("Put", 1, ScriptedServer.HANG);
+        fail("Put", 1, error(412, "PreconditionFailed", "It exists."));
+        faultsOf("Head")
+                .add(any -> http(
+                        200,
+                        XML,
+                        "",
+                        writer + ": " + requests("Put").get(0).header(writer).orElseThrow()));
+
+        assertTrue(write(1));
+        assertEquals(2, requests("Put").size());
+    }
+
+    @Test
+    @Tag("slow")
+    void aSlowUploadSucceedsAlthoughItsCopiesFail() throws IOException {
+        faultsOf("Put").add(any -> {
+            Awaitility.await("two copies")
+                    .atMost(Duration.ofSeconds(50))
+                    .until(() -> requests("Put").size() > 2);
+            return http(200, XML, "");
+        });
+        fail("Put", 10, error(503, "SlowDown", "Reduce your request rate."));
+
+        assertTrue(write(1));
+    }
+
+    @Test
+    @Tag("slow")
+    void discardsTheUploadThatALateAnswerHasBegun() throws IOException {
+        CompletableFuture<Answer> late = new CompletableFuture<>();
+        faultsOf("Create").add(any -> late.join());
+        run("Create");
+
+        late.complete(
+                xml(200, "<InitiateMultipartUploadResult><UploadId>late</UploadId></InitiateMultipartUploadResult>"));
+
+        Awaitility.await("its abort")
+                .until(() ->
+                        requests("Abort").stream().anyMatch(it -> it.target().endsWith("uploadId=late")));
     }
 
     @Test
