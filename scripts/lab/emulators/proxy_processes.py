@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import subprocess
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -52,6 +53,16 @@ class ProxyProcesses:
         request = f"req -x509 -newkey {key} -nodes -subj /O={address} -addext subjectAltName=IP:{address},IP:127.0.0.1"
         run("openssl", *request.split(), "-keyout", file, "-out", file)
         return run("openssl", "x509", "-in", file)
+
+    def expire_own_certificate(self, seconds: int) -> None:
+        """Renews the proxy's certificate with one that is valid for that long, and waits until it has expired."""
+        expiry = time.time() + seconds
+        issuer = self.directory / f"{self.second}.pem"
+        request = f"req -x509 -key {self.client} -CA {issuer} -subj /O=proxy -days 1"
+        certificate = run("faketime", "-f", f"-{24 * 3600 - seconds}", "openssl", *request.split())
+        write(self.directory / "new.pem", certificate + run("openssl", "pkey", "-in", self.client)).rename(self.own)
+        wait_until(lambda: "checks the members with the new certificate" in self.log.read_text(), self.log.read_text)
+        wait_until(lambda: time.time() > expiry + 1, "the certificate expires", pause=0.05)
 
     def start_etcd(self, address: str, members: list[str], *more: str) -> None:
         peers = ",".join(f"{self.names[each]}=http://{each}:2380" for each in members)
@@ -118,6 +129,13 @@ class ProxyProcesses:
             return bool(status.get("leader") == status["header"]["member_id"])
 
         return sorted(self.etcds, key=leads)
+
+    def reset_kept_connections(self, member: str) -> None:
+        """Resets the connections that the checks use for one member. HAProxy also closes them by itself, but at random times."""
+        rule = f"INPUT -p tcp -d {member} --dport 2379 --tcp-flags PSH PSH -j REJECT --reject-with tcp-reset".split()
+        run("iptables", "-w", "-A", *rule)
+        time.sleep(1)  # for each check to send a request
+        run("iptables", "-w", "-D", *rule)
 
     @contextlib.contextmanager
     def slow_disks(self, members: list[str], seconds: float) -> Iterator[None]:

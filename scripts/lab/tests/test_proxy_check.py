@@ -174,6 +174,28 @@ class CheckTest(DirectoryTest):
         proxy.await_reasons({})
         self.assertEqual(set(proxy.names), connected(held))
 
+    def test_theExpiryOfTheProxysCertificateAndItsRenewalCutNoConnection(self) -> None:
+        proxy = ProxyProcesses(self.directory, self.stack)
+        proxy.start("ETCD_36")
+        held = proxy.await_clients_at(*proxy.names)
+        proxy.expire_own_certificate(15)
+        proxy.reset_kept_connections(proxy.third)
+        time.sleep(LONGER_THAN_A_VERDICT_SECONDS)
+        self.assertEqual(set(proxy.names), connected(held), proxy.log.read_text())
+        write(self.directory / "new.pem", proxy.client.read_text()).rename(proxy.own)
+        proxy.await_reasons({})
+        self.assertEqual(set(proxy.names), connected(held), proxy.log.read_text())
+
+    def test_aFirewallThatDropsAllNewConnectionsCutsNoOpenOne(self) -> None:
+        proxy = ProxyProcesses(self.directory, self.stack)
+        proxy.start("ETCD_36")
+        held = proxy.await_clients_at(*proxy.names)
+        with dropping(NAMESPACE, "INPUT -p tcp --syn --dport 2379"):
+            proxy.reset_kept_connections(proxy.third)
+            time.sleep(LONGER_THAN_A_VERDICT_SECONDS)
+        proxy.await_reasons({})
+        self.assertEqual(set(proxy.names), connected(held), proxy.log.read_text())
+
     def test_itStartsAgainAfterItHasRefusedACertificate(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
         proxy.start("ETCD_36")

@@ -27,7 +27,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
     private static final int SLOTS = 16;
 
     /** Raise this number if proxies that already run must get a change of the configuration. */
-    private static final int LAYOUT = 2;
+    private static final int LAYOUT = 3;
 
     /** All that cannot change while HAProxy runs. HAProxy restarts if this text changes, which closes all connections. It has no comma, for which HAProxy would quote it. */
     public String description() {
@@ -55,6 +55,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   max-spread-checks 10ms
                   # Has a bit for each slot that has passed the check "alive" since the start. That bit is the id of the slot's servers.
                   set-var proc.seen_alive int(0)
+                  # Counts the new connections on which a member has answered a check.
+                  set-var proc.connects int(0)
 
                 defaults
                   mode tcp
@@ -110,7 +112,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 """
                 + forEachSlot(
                         "http-request set-var(txn.one_serves) bool(1) if { srv_is_up(alive/SLOT) } { srv_is_up(reads/SLOT) }")
-                + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(alive/SLOT) } one_serves")
+                + connectsSinceFailure()
+                + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(alive/SLOT) } one_serves proxy_connects")
                 + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(unblocked/SLOT) } one_is_prompt")
                 + aboutSlot("set-var(txn.failed) bool(1)", "!{ srv_is_up(reads/SLOT) } one_is_prompt")
                 + "  http-request return status 404 if failed gets_new_clients\n"
@@ -118,6 +121,23 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 + aboutSlot("return status 404", "!{ srv_is_up(checks/SLOT) } one_is_prompt")
                 + aboutSlot("return status 404", "{ var(proc.seen_alive),and(BIT) -m int eq 0 } one_was_alive")
                 + "  http-request return status 200\n";
+    }
+
+    /**
+     * If the proxy cannot connect, as with an expired certificate, the relay loses its kept connections one by one. A member that still has
+     * one is not better than the others.
+     */
+    private static String connectsSinceFailure() {
+        return """
+                  # The fault may be the proxy's own, unless a member is prompt, or has accepted a connection since this one failed.
+                  acl proxy_connects nbsrv(checks) gt 0
+                  acl proxy_connects var(proc.connects),sub(txn.connects_before) -m int gt 0
+                """
+                + aboutSlot("unset-var(proc.connects_before_SLOT)", "{ srv_is_up(alive/SLOT) }")
+                + aboutSlot(
+                        "set-var(proc.connects_before_SLOT,ifnotset) var(proc.connects)", "!{ srv_is_up(alive/SLOT) }")
+                + aboutSlot(
+                        "set-var(txn.connects_before) var(proc.connects_before_SLOT)", "!{ srv_is_up(alive/SLOT) }");
     }
 
     private static String aboutSlot(String action, String condition) {

@@ -15,6 +15,10 @@ enum MemberCheck {
             option tcp-check
             timeout check 1s
             tcp-check connect default linger
+            # With TLS 1.3, only an answer proves that the member accepts the certificate. This one needs neither disk nor quorum.
+            tcp-check send "GET / HTTP/1.1\\r\\nHost: localhost\\r\\n\\r\\n"
+            tcp-check expect min-recv 12 on-error "it closes new connections" rstring "^HTTP/1"
+            tcp-check set-var(proc.connects) var(proc.connects),add(1)
             tcp-check send "GET /health?exclude=NOSPACE HTTP/1.1\\r\\nHost: localhost\\r\\n\\r\\n"
             tcp-check expect min-recv 12 on-error "it has no quorum or has an alarm" rstring "^HTTP/1.. 200"
             tcp-check send "POST /v3/cluster/member/list HTTP/1.1\\r\\nHost: localhost\\r\\nContent-Length: 2\\r\\n\\r\\n{}"
