@@ -95,7 +95,7 @@ ALL = [
     with_own_mounts(python("power-of-node", "node", "power_failure", needs_root=True)),
     java("recovery", "backup", "RecoveryIT"),
     java("failed-instances", "backup", "FailedInstancesIT"),
-    java("recording", "backup", "ContinuousBackupIT"),
+    java("recording", "backup", "ContinuousBackupIT PromptBackupIT"),
     java("replay", "backup", "ExactRestoreIT ProvenMomentIT LongRetentionIT MissingFileIT RandomHistoryIT"),
     java("snapshots", "backup", "BackupAnywhereIT LateFilesIT SnapshotFaultsIT SnapshotIT UsageIT"),
     java("undo", "backup", "UndoIT"),

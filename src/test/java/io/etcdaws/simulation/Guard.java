@@ -70,6 +70,7 @@ public enum Guard {
     RIVALS_ARE_SOUGHT_ONLY_AFTER_SAVING("backup.record.ClusterRecorder", "save", Permits.TRUE),
     NEEDED_CHANGES_STAY("backup.rules.ChangeRetention", "needs", Permits.FALSE),
     DEFRAGMENTATION_NEEDS_ALL_VOTERS("maintenance.rules.Defragmentation", "obstacle", Permits.EMPTY),
+    FIRST_SNAPSHOT_IS_URGENT("backup.rules.SnapshotListing", "isUrgent", Permits.FALSE),
     REPLAY_ENDS_AT_THE_MOMENT("backup.rules.restore.Moment", "includes", Permits.TRUE),
     A_TIME_NEEDS_BOTH_SIDES("backup.rules.MomentProof", "isShown", Permits.TRUE),
     LATE_CHANGES_PROVE_NO_TIME("backup.rules.FileTimes", "wasWatched", Permits.TRUE),

@@ -57,6 +57,11 @@ public final class Mutant {
 
     private Mutant situationFor(Guard guard) {
         return switch (guard) {
+            case FIRST_SNAPSHOT_IS_URGENT ->
+                afterLaunch(Kind.BUCKET_FAILS, 0, 8_000, 9_000, 30, 40)
+                        .lastingLong()
+                        .with(Option.RECORDING, Option.RARE_SNAPSHOTS)
+                        .caughtBy("ServingClusterHasBackup");
             case ONLY_EXPECTED_INSTANCE_JOINS ->
                 then(Kind.SCALE_OUT, 0, 0, 1).then(Kind.RETIRE, 4, 4_000, 9_000).with(Option.HOOKS, Option.ONE_SHOT);
             case REMOVED_DATA_IS_SET_ASIDE -> then(Kind.OPERATOR_REMOVES, 1, 0, 5_000);

@@ -76,6 +76,8 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         SNAPSHOTS(2),
         /** The changes are recorded, too. That is slow to simulate. Only such a group gets the faults of the jobs. */
         RECORDING(6),
+        /** Snapshots have their default interval, so that the next one hides no hole. A third of the groups that record have this. */
+        RARE_SNAPSHOTS(0),
         /** The group begins with a backup. It is not drawn: see {@link NewGroupSimulationTest}. */
         RESTORE_FROM(0),
         /** {@code recovery.automatic} is on. Only {@link RecoveryPlans} draws this and the following. */
@@ -175,6 +177,9 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
                     random.nextInt(nodes),
                     1 + random.nextInt(40)));
             quietAt = SPREAD_OF_JOBS;
+        }
+        if (options.contains(Option.RECORDING) && random.nextInt(3) == 0) {
+            options.add(Option.RARE_SNAPSHOTS);
         }
         return new Plan(runSeed, nodes, version, options, steps, quietAt);
     }

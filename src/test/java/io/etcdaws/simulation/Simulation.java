@@ -36,6 +36,7 @@ import io.etcdaws.simulation.checker.MomentsAreExact;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
 import io.etcdaws.simulation.checker.RecentChanges;
+import io.etcdaws.simulation.checker.ServingClusterHasBackup;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.checker.WrongSnapshotsAreMarked;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -132,6 +133,7 @@ public final class Simulation implements EtcdModel.Watcher {
     boolean panicked;
 
     public final Operator operator = new Operator(this);
+    private final ServingClusterHasBackup backup = new ServingClusterHasBackup(this);
     private final Faults faults = new Faults(this);
     private final List<Invariant> invariants = Stream.of(
                     new FormingInvariants(this).all(),
@@ -254,6 +256,7 @@ public final class Simulation implements EtcdModel.Watcher {
         steadiness.look();
         aws.machines().forEach(diskFaults::watch);
         losses.look();
+        backup.look();
         if (plan.has(Option.RECOVERY)) {
             recoveries.look();
             comeback.look();

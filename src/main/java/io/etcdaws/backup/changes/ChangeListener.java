@@ -23,7 +23,4 @@ public interface ChangeListener {
 
     /** Files of earlier versions do not have this. */
     default void timed(FileTimes times) {}
-
-    /** See {@link ChangeSource#usersVersion}. A snapshot had these users and roles when the file was written. */
-    default void usersSaved(long version) {}
 }

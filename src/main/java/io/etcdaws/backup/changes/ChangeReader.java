@@ -84,11 +84,10 @@ public final class ChangeReader {
                 default -> throw damaged("it has an unknown record");
             }
         }
-        long users = in.readLong();
+        in.readLong(); // The version of the users, for recorders up to 0.4.0.
         if (in.read() >= 0 || revision < file.last() || (isNamed() && !hasChanges)) {
             throw damaged("it does not have the revisions in its name");
         }
-        listener.usersSaved(users);
     }
 
     /** One more revision may follow, which was not complete when the watch ended. */

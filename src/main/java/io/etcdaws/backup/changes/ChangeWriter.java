@@ -65,7 +65,7 @@ public final class ChangeWriter implements Closeable {
                 times.storeAhead().toMillis());
     }
 
-    /** The last record. See {@link ChangeListener#usersSaved}. */
+    /** The last record. It tells recorders up to 0.4.0 which version of the users and roles a snapshot has. */
     public void end(long usersVersion) throws IOException {
         write(ChangeFormat.END, usersVersion);
     }

@@ -31,11 +31,14 @@ interface BackupJob<S> extends Job<S> {
 
     /** For work that copies the whole database. */
     static Duration copyDeadline(Observation seen) {
-        long size = seen.peers(PeerState.Serving.class)
+        return STORE_DEADLINE.plusSeconds(databaseBytes(seen) / SLOWEST_BYTES_PER_SECOND);
+    }
+
+    static long databaseBytes(Observation seen) {
+        return seen.peers(PeerState.Serving.class)
                 .mapToLong(it -> it.database().size())
                 .max()
                 .orElse(0);
-        return STORE_DEADLINE.plusSeconds(size / SLOWEST_BYTES_PER_SECOND);
     }
 
     @Override

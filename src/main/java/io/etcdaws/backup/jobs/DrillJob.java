@@ -65,7 +65,7 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
                     now,
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
                     Optional.of(new SnapshotRequests.Request(
-                                    now, "the first restore drill needs one", OptionalLong.empty()))
+                                    now, "the first restore drill needs one", OptionalLong.empty(), false))
                             .filter(any -> asksForSnapshot));
         }
     }

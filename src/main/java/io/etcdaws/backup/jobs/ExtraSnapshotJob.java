@@ -3,9 +3,11 @@ package io.etcdaws.backup.jobs;
 import io.etcdaws.backup.record.SnapshotRequests;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.RecorderTurn;
+import io.etcdaws.backup.rules.SnapshotRetry;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.Occasion;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,14 +27,38 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
     /** Each is kept for a day, so clients that create users all the time must not cause too many. */
     private static final int MOST_PER_INTERVAL = 30;
 
+    /** Clients can also cause one gap after another, for example with very large values. */
+    private static final Duration BETWEEN_URGENT_ONES = Duration.ofSeconds(15);
+
+    /** The earliest times for the next snapshot, on the monotonic clock. */
+    record Earliest(Instant usual, Instant urgent) {
+        Instant of(SnapshotRequests.Request request) {
+            return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
+        }
+    }
+
     /**
      * The state.
      *
      * @param fulfilled the requests that were open when {@code saved} began
      * @param saving holds from when a snapshot is due until its work has ended
+     * @param failed whether the last work has failed, so that the next one only tests the store and the member
      */
     public record State(
-            List<SnapshotRequests.Request> fulfilled, Optional<Snapshot> saved, Instant next, boolean saving) {
+            List<SnapshotRequests.Request> fulfilled,
+            Optional<Snapshot> saved,
+            Earliest next,
+            boolean saving,
+            boolean failed,
+            SnapshotRetry retry) {
+        State trying(boolean hasFailed, SnapshotRetry nextRetry) {
+            return new State(fulfilled, saved, next, saving, hasFailed, nextRetry);
+        }
+
+        State restingUntil(Earliest earliest) {
+            return new State(fulfilled, saved, earliest, false, false, SnapshotRetry.NONE);
+        }
+
         Optional<Snapshot> savedFor(SnapshotRequests.Request request) {
             return saved.filter(any -> fulfilled.contains(request));
         }
@@ -40,12 +66,23 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
 
     @Override
     public State initial() {
-        return new State(List.of(), Optional.empty(), Instant.MIN, false);
+        return new State(
+                List.of(), Optional.empty(), new Earliest(Instant.MIN, Instant.MIN), false, false, SnapshotRetry.NONE);
     }
 
     @Override
     public Duration retryAfter() {
         return Collections.min(List.of(interval().dividedBy(MOST_PER_INTERVAL), Duration.ofMinutes(1)));
+    }
+
+    @Override
+    public Duration retryAfter(State state) {
+        return state.retry().afterFailure(retryAfter());
+    }
+
+    @Override
+    public State failed(State state, String reason) {
+        return state.trying(true, state.failed() ? SnapshotRetry.NONE : state.retry());
     }
 
     @Override
@@ -59,22 +96,32 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
                 state.fulfilled(),
                 state.saved(),
                 state.next(),
-                state.saving() || wanted(state, occasion).isPresent());
+                state.saving() || wanted(state, occasion).isPresent(),
+                state.failed(),
+                state.retry());
     }
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
         return Work.when(state.saving(), BackupJob.copyDeadline(occasion.seen()), () -> {
             Optional<SnapshotRequests.Request> request = wanted(state, occasion);
-            return request.isPresent()
-                    ? save(request.get(), occasion)
-                    : it -> new State(it.fulfilled(), it.saved(), it.next(), false);
+            if (request.isEmpty()) {
+                return it -> it.restingUntil(it.next());
+            }
+            return state.failed() ? testStoreAndMember(occasion.seen()) : save(request.get(), occasion);
         });
+    }
+
+    private UnaryOperator<State> testStoreAndMember(Observation seen) throws IOException {
+        parts.store().snapshots(seen).now();
+        parts.client().changesOf(parts.own(seen)).position();
+        return state -> state.trying(false, state.retry().reading(BackupJob.databaseBytes(seen)));
     }
 
     private static Optional<SnapshotRequests.Request> wanted(State state, Occasion occasion) {
         return requests(occasion).stream()
-                .filter(it -> !state.fulfilled().contains(it) && occasion.hasReached(state.next()))
+                .filter(it -> !state.fulfilled().contains(it)
+                        && occasion.hasReached(state.next().of(it)))
                 .findFirst();
     }
 
@@ -104,8 +151,14 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
                 it.revision(),
                 request.because(),
                 it.provenance().remark()));
-        return state -> saved.filter(it -> !it.isSuspect()).isPresent()
-                ? new State(open, saved, occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)), false)
-                : new State(state.fulfilled(), state.saved(), occasion.now().plus(retryAfter()), false);
+        if (saved.isEmpty() || saved.get().isSuspect()) {
+            Instant again =
+                    occasion.now().plus(saved.isEmpty() ? SnapshotRetry.NONE.afterFailure(retryAfter()) : retryAfter());
+            return state -> state.restingUntil(new Earliest(again, again));
+        }
+        Earliest next = new Earliest(
+                occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)),
+                occasion.now().plus(request.urgent() ? BETWEEN_URGENT_ONES : Duration.ZERO));
+        return state -> new State(open, saved, next, false, false, SnapshotRetry.NONE);
     }
 }

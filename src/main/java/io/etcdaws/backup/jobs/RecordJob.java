@@ -30,29 +30,37 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
     /** How often the member is asked for its revision. */
     private static final Duration BETWEEN_STEPS = Duration.ofSeconds(2);
 
+    private static final Duration BETWEEN_WANTED_ROUNDS = Duration.ofSeconds(10);
+
     /** The end of the last step. The times are on the monotonic clock. */
     public record State(
             Instant at,
             Instant nextStep,
             Optional<RecorderState> recorder,
-            Optional<SnapshotRequests.Request> request) {
+            Optional<SnapshotRequests.Request> request,
+            boolean lacksSnapshot) {
         Optional<RecorderState.Failure> failure() {
             return recorder.flatMap(RecorderState::failure);
         }
     }
 
     private final BackupParts parts;
+    private final Runnable roundWanted;
     private final Overflow.Limits limits;
 
     /** Only the work uses it. */
     private Optional<ClusterRecorder> recorder = Optional.empty();
 
-    public RecordJob(BackupParts parts) {
-        this(parts, Overflow.Limits.USUAL);
+    private Instant nextWantedRound = Instant.MIN;
+
+    /** {@code roundWanted} starts a round, and must not block. */
+    public RecordJob(BackupParts parts, Runnable roundWanted) {
+        this(parts, roundWanted, Overflow.Limits.USUAL);
     }
 
-    RecordJob(BackupParts parts, Overflow.Limits limits) {
+    RecordJob(BackupParts parts, Runnable roundWanted, Overflow.Limits limits) {
         this.parts = parts;
+        this.roundWanted = roundWanted;
         this.limits = limits;
     }
 
@@ -63,7 +71,7 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
 
     @Override
     public State initial() {
-        return new State(Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty());
+        return new State(Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty(), false);
     }
 
     @Override
@@ -87,8 +95,10 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
     /** A failure is part of the outcome, which also says how far the backup is behind. */
     private UnaryOperator<State> step(State before, Occasion occasion) {
         Optional<String> problem;
+        boolean works = false;
         try {
-            problem = record(occasion) ? Optional.empty() : before.failure().map(RecorderState.Failure::reason);
+            works = record(occasion);
+            problem = works ? Optional.empty() : before.failure().map(RecorderState.Failure::reason);
         } catch (IOException | EtcdException e) {
             problem = Optional.of(JobFailure.reason(e));
         }
@@ -104,7 +114,8 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
                         .filter(latest::isAfter)
                         .orElse(latest),
                 recorder.map(it -> it.state(failure)),
-                recorder.flatMap(it -> it.requests().latest()));
+                recorder.flatMap(it -> it.requests().latest()),
+                works && recorder.filter(ClusterRecorder::lacksSnapshot).isPresent());
         return state -> after;
     }
 
@@ -124,6 +135,7 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
                 confirmed = recorder.get().confirm(member);
             }
             if (confirmed.isPresent()) {
+                renewObservation(occasion, confirmed.get().cluster());
                 return proceed(recorder.get(), member, confirmed.get().revision(), turn);
             }
         }
@@ -134,6 +146,14 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
             return false; // A member that does not answer is the rounds' concern. Other nodes record meanwhile.
         }
         return proceed(recorderOf(position.cluster(), occasion.seen()), member, position.revision(), turn);
+    }
+
+    /** After a start or a restore, no job saves anything until a round has seen the member serve. */
+    private void renewObservation(Occasion occasion, ClusterId serving) {
+        if (occasion.hasReached(nextWantedRound) && RecorderTurn.isOutdated(occasion.seen(), serving)) {
+            nextWantedRound = occasion.now().plus(BETWEEN_WANTED_ROUNDS);
+            roundWanted.run();
+        }
     }
 
     private static boolean proceed(ClusterRecorder current, ChangeSource member, long revision, RecorderTurn turn)

@@ -5,6 +5,7 @@ import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotRetry;
 import io.etcdaws.backup.rules.SnapshotTurn;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -35,18 +36,22 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
      * @param missing whether this node saves one now, because the listing lacks it
      * @param saved the last one that this job has saved
      * @param problem why the last attempt has failed
+     * @param urgent see {@link SnapshotListing#isUrgent}
      */
     public record State(
             SnapshotListing listing,
             boolean missing,
             Optional<Snapshot> saved,
             Optional<String> problem,
-            Optional<Backups> backups) {}
+            Optional<Backups> backups,
+            boolean urgent,
+            SnapshotRetry retry) {}
 
     @Override
     public State initial() {
         Optional<Backups> backups = location().isEmpty() ? Optional.of(Backups.NOT_CONFIGURED) : Optional.empty();
-        return new State(SnapshotListing.NONE, false, Optional.empty(), Optional.empty(), backups);
+        return new State(
+                SnapshotListing.NONE, false, Optional.empty(), Optional.empty(), backups, false, SnapshotRetry.NONE);
     }
 
     private Optional<String> location() {
@@ -56,15 +61,58 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
     /** While attempts fail or hang, the newest snapshot gets older. */
     @Override
     public State observed(State state, Occasion occasion) {
-
+        SnapshotListing known = ofPresentCluster(state, occasion);
         Optional<Backups> backups =
-                state.problem().isPresent() ? backups(state.listing(), state.problem(), occasion) : state.backups();
-        return new State(state.listing(), state.missing(), state.saved(), state.problem(), backups);
+                state.problem().isPresent() ? backups(known, state.problem(), occasion) : state.backups();
+        boolean urgent =
+                location().isPresent() && withoutDoubts(known, occasion).isUrgent(turn(occasion));
+        return new State(
+                state.listing(), state.missing(), state.saved(), state.problem(), backups, urgent, state.retry());
+    }
+
+    private static SnapshotListing ofPresentCluster(State state, Occasion occasion) {
+        boolean replaced =
+                SeenCluster.in(occasion.seen()).isPresent() && !state.listing().isOf(cluster(occasion));
+        return replaced ? SnapshotListing.NONE : state.listing();
+    }
+
+    /** Other jobs may have learned since the listing that its newest snapshot does not count. */
+    private static SnapshotListing withoutDoubts(SnapshotListing known, Occasion occasion) {
+        boolean marked = occasion.stateOf(MarkSuspectJob.State.class)
+                .filter(it -> !it.markedAt().isBefore(known.at()))
+                .isPresent();
+        boolean missed = occasion.stateOf(RecordJob.State.class)
+                .filter(it -> it.lacksSnapshot() && it.at().isAfter(known.at()))
+                .isPresent();
+        return marked || missed ? known.withoutNewest() : known;
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof RecordJob.State recording && recording.lacksSnapshot();
     }
 
     @Override
     public State failed(State state, String reason) {
-        return new State(state.listing(), false, state.saved(), Optional.of(reason), state.backups());
+        SnapshotRetry retry = state.missing() ? state.retry() : SnapshotRetry.NONE;
+        return new State(
+                state.listing(), false, state.saved(), Optional.of(reason), state.backups(), state.urgent(), retry);
+    }
+
+    /** This is also the shortest time between two listings. */
+    @Override
+    public Duration retryAfter(State state) {
+        if (!state.urgent()) {
+            return retryAfter();
+        }
+        return state.problem().isPresent()
+                ? state.retry().afterFailure(retryAfter())
+                : state.retry().afterUselessSnapshot(retryAfter());
+    }
+
+    @Override
+    public Optional<Instant> wakeAt(State state) {
+        return state.urgent() ? Optional.of(state.listing().at().plus(retryAfter(state))) : Optional.empty();
     }
 
     @Override
@@ -75,16 +123,13 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                     BackupJob.copyDeadline(occasion.seen()),
                     turn(occasion).eligible()
                             ? () -> save(state, occasion)
-                            : () -> it -> succeeded(it.listing(), it.saved(), occasion)));
+                            : () -> it -> succeeded(it, it.listing(), it.saved(), occasion)));
         }
-        SnapshotListing known = state.listing();
-        boolean marked = occasion.stateOf(MarkSuspectJob.State.class)
-                .filter(it -> !it.markedAt().isBefore(known.at()))
-                .isPresent();
+        SnapshotListing known = ofPresentCluster(state, occasion);
         boolean due = location().isPresent()
                 && SeenCluster.in(occasion.seen()).isPresent()
-                && occasion.hasReached(known.at().plus(retryAfter()))
-                && isDue(marked ? known.withoutNewest() : known, occasion);
+                && occasion.hasReached(known.at().plus(retryAfter(state)))
+                && isDue(withoutDoubts(known, occasion), occasion);
         return Work.when(due, STORE_DEADLINE, () -> look(known, occasion));
     }
 
@@ -106,8 +151,15 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
         SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
         return state -> isDue(listing, occasion) && turn(occasion).eligible()
-                ? new State(listing, true, state.saved(), state.problem(), state.backups())
-                : succeeded(listing, state.saved(), occasion);
+                ? new State(
+                        listing,
+                        true,
+                        state.saved(),
+                        state.problem(),
+                        state.backups(),
+                        state.urgent(),
+                        retryWith(listing, state).reading(BackupJob.databaseBytes(occasion.seen())))
+                : succeeded(state, listing, state.saved(), occasion);
     }
 
     private SnapshotListing list(Snapshots snapshots, SnapshotListing known, Duration ahead, Occasion occasion)
@@ -116,6 +168,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
         List<SnapshotId> ids =
                 snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
         return known.next(
+                cluster,
                 occasion.now(),
                 ahead,
                 ids,
@@ -135,6 +188,9 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                             + " because there was none for {}",
                     Describe.duration(known.sinceNew(occasion.now())));
             name = now;
+        } else if (before.problem().isPresent()
+                && snapshots.dataFiles().containsKey(new SnapshotId(cluster(occasion), name))) {
+            name = now; // The failed attempt has left its data. The writer would notice that only after a whole upload.
         }
         Optional<Instant> agreedAt = occasion.agreement()
                 .agreedAt()
@@ -160,11 +216,23 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                     .orphaned(Optional.of(cluster(occasion)), seen.tag(), now)
                     .ifPresent(it -> log.warn("{}", it.problem()));
         }
-        return state -> succeeded(listing, saved.filter(it -> !it.isSuspect()).or(state::saved), occasion);
+        return state ->
+                succeeded(state, listing, saved.filter(it -> !it.isSuspect()).or(state::saved), occasion);
     }
 
-    private State succeeded(SnapshotListing listing, Optional<Snapshot> saved, Occasion occasion) {
-        return new State(listing, false, saved, Optional.empty(), backups(listing, Optional.empty(), occasion));
+    private static SnapshotRetry retryWith(SnapshotListing listing, State before) {
+        return listing.newest().isPresent() ? SnapshotRetry.NONE : before.retry();
+    }
+
+    private State succeeded(State before, SnapshotListing listing, Optional<Snapshot> saved, Occasion occasion) {
+        return new State(
+                listing,
+                false,
+                saved,
+                Optional.empty(),
+                backups(listing, Optional.empty(), occasion),
+                before.urgent(),
+                retryWith(listing, before));
     }
 
     private Optional<Backups> backups(SnapshotListing listing, Optional<String> problem, Occasion occasion) {

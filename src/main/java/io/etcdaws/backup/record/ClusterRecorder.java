@@ -57,6 +57,7 @@ public final class ClusterRecorder {
     private Optional<WatchReader> recording = Optional.empty();
     private Optional<Sealed> sealed = Optional.empty();
     private boolean recordsHere;
+    private boolean lacksSnapshot;
     private Duration behind = Duration.ZERO;
 
     // On the monotonic clock.
@@ -93,6 +94,11 @@ public final class ClusterRecorder {
     /** Whether the store has refused a file, and not taken it since. */
     public boolean waitsForStore() {
         return sealed.isPresent();
+    }
+
+    /** Whether the recording cannot begin, because the store had no snapshot of the cluster at the last step. */
+    public boolean lacksSnapshot() {
+        return lacksSnapshot;
     }
 
     /** When the changes must be saved next, if this node records. */
@@ -223,6 +229,7 @@ public final class ClusterRecorder {
     }
 
     private void standBy(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+        lacksSnapshot = false;
         if (!isNeeded(turn)) {
             return;
         }
@@ -234,8 +241,8 @@ public final class ClusterRecorder {
         behind = unsavedFor();
         boolean goesOn = recordsHere && turn.eligible();
         recordsHere = goesOn;
-        // Changes are useless without a snapshot. The first one is on its way.
-        if (saved.revision() > 0 && (goesOn || turn.hasCome(behind, parts.interval()))) {
+        lacksSnapshot = saved.revision() == 0;
+        if (!lacksSnapshot && (goesOn || turn.hasCome(behind, parts.interval()))) {
             begin(member, ofMember, turn);
         }
     }

@@ -41,6 +41,7 @@ final class SavedChanges {
     private long snapshotRevision;
 
     private long snapshotBytes;
+    private OptionalLong snapshotUsers = OptionalLong.empty();
     private long bytesSinceSnapshot;
     private Optional<ChangeFile> lost = Optional.empty();
     private Overlap overlap = new Overlap();
@@ -93,6 +94,7 @@ final class SavedChanges {
         Optional<Snapshot> found = id.isEmpty() ? Optional.empty() : snapshots.find(id.get());
         long revision = found.map(Snapshot::revision).orElse(0L);
         snapshotBytes = found.map(Snapshot::size).orElse(0L);
+        snapshotUsers = found.map(Snapshot::usersVersion).orElse(OptionalLong.empty());
         if (revision != snapshotRevision) {
             bytesSinceSnapshot = Backlog.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
             snapshotRevision = revision;
@@ -112,21 +114,24 @@ final class SavedChanges {
             throw new IOException(ahead);
         }
         readSnapshotRevision();
+        if (!requests.isPending()) {
+            snapshotUsers.ifPresent(requests::usersWereSaved);
+        }
         bytesSinceSnapshot = Math.max(
                 bytesSinceSnapshot,
                 Backlog.bytesOf(
                         revision() - snapshotRevision,
                         ofMember - snapshotRevision,
                         member.bytesInUse() - snapshotBytes));
-        if (!requests.isPending()
+        if (!requests.isUrgent()
                 && files.lastAfter(snapshotRevision, ChangeFile::gap).isPresent()) {
-            requests.add("the recorded changes have a gap");
+            requests.addUrgent("the recorded changes have a gap");
         }
-        if (!requests.isPending()
+        if (!requests.isUrgent()
                 && !files.suspectBetween(snapshotRevision, Long.MAX_VALUE).isEmpty()) {
-            requests.add("some recorded changes are suspect");
+            requests.addUrgent("some recorded changes are suspect");
         }
-        if (!requests.isPending() && newest.filter(file -> !file.gap()).isPresent()) {
+        if (!requests.isUrgent() && newest.filter(file -> !file.gap()).isPresent()) {
             readLastFile(newest.get());
         }
     }
@@ -156,18 +161,13 @@ final class SavedChanges {
         try (InputStream content = files.open(file)) {
             ChangeReader.read(content, files.cluster(), file, new ChangeListener() {
                 @Override
-                public void usersSaved(long version) {
-                    requests.usersWereSaved(version);
-                }
-
-                @Override
                 public void changed(KeyChange change) {
                     overlap.saved(change);
                 }
             });
         } catch (ChangeReader.Unreadable | NoSuchFileException e) {
             overlap = new Overlap();
-            requests.add("the last file of changes cannot be read");
+            requests.addUrgent("the last file of changes cannot be read");
         }
     }
 
@@ -199,19 +199,19 @@ final class SavedChanges {
     void lookForLosses(Instant now, int rank) throws IOException {
         OptionalLong first = losses.firstLost(revision());
         if (first.isEmpty()
-                || (requests.isPending()
+                || (requests.isUrgent()
                         && lost.filter(it -> it.first() == first.getAsLong()).isPresent())) {
             return;
         }
         lost = Optional.of(new ChangeFile(first.getAsLong(), revision(), now, rank, true));
         // A snapshot that is on its way ends this gap, too.
-        if (!requests.isPending()) {
+        if (!requests.isUrgent()) {
             log.warn(
                     "files have vanished from {}, so {} can be restored. Saving a new snapshot. Check that the location stays mounted,"
                             + " and that nothing else deletes files there",
                     snapshots,
                     first.getAsLong() == 1 ? "nothing" : "nothing after revision " + (first.getAsLong() - 1));
-            requests.add("files have vanished from the store");
+            requests.addUrgent("files have vanished from the store");
         }
     }
 
@@ -235,7 +235,7 @@ final class SavedChanges {
                 because);
         newest = Optional.of(gap);
         if (last > snapshotRevision) {
-            requests.add("the recorded changes have a gap");
+            requests.addUrgent("the recorded changes have a gap");
         }
     }
 

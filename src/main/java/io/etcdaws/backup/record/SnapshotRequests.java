@@ -1,5 +1,6 @@
 package io.etcdaws.backup.record;
 
+import io.etcdaws.model.etcd.Database;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -9,8 +10,13 @@ import java.util.OptionalLong;
 
 /** Asks for a snapshot when the changes alone would not give a good restore. Another job saves it, while the recording goes on. */
 public final class SnapshotRequests {
-    /** A snapshot that begins after the request has this version of the users and roles. */
-    public record Request(Instant at, String because, OptionalLong users) {}
+    /**
+     * One request.
+     *
+     * @param users a snapshot that begins after the request has this version of the users and roles
+     * @param urgent whether the latest writes cannot be restored without the snapshot
+     */
+    public record Request(Instant at, String because, OptionalLong users, boolean urgent) {}
 
     private final InstantSource monotonic;
     private final List<Request> open = new ArrayList<>();
@@ -22,7 +28,15 @@ public final class SnapshotRequests {
     }
 
     void add(String because) {
-        open.add(new Request(monotonic.instant(), because, usersSeen));
+        open.add(new Request(monotonic.instant(), because, usersSeen, isUrgent()));
+    }
+
+    void addUrgent(String because) {
+        open.add(new Request(monotonic.instant(), because, usersSeen, true));
+    }
+
+    boolean isUrgent() {
+        return latest().filter(Request::urgent).isPresent();
     }
 
     boolean isPending() {
@@ -50,19 +64,23 @@ public final class SnapshotRequests {
         return usersSeen;
     }
 
-    /** Takes over the saved version from the node that recorded before. */
+    /** Notes the version that the newest snapshot has. */
     void usersWereSaved(long version) {
         usersSaved = OptionalLong.of(version);
         usersSeen = usersSaved;
     }
 
-    /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. */
+    /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. A snapshot that states no version proves no users. */
     void sawUsers(long version) {
-        if (usersSaved.isEmpty()) {
+        if (usersSeen.isEmpty() && Database.neverHadUsers(version)) {
             usersWereSaved(version);
         } else if (!usersSeen.equals(OptionalLong.of(version))) {
+            boolean known = usersSeen.isPresent();
             usersSeen = OptionalLong.of(version);
-            add("etcd's users or roles have changed");
+            add(
+                    known
+                            ? "etcd's users or roles have changed"
+                            : "the last snapshot may lack changes of etcd's users or roles");
         }
     }
 }

@@ -2,6 +2,9 @@ package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,6 +32,14 @@ public record RecorderTurn(int rank, boolean eligible, boolean differs, Optional
                 turn.eligible(),
                 seen.identity().filter(agreement::differs).isPresent(),
                 agreement.agreedAt());
+    }
+
+    /** Whether an observation is too old to give the turn of a node whose member now serves this cluster as a voter. */
+    public static boolean isOutdated(Observation seen, ClusterId serving) {
+        return SeenCluster.withQuorum(seen)
+                .filter(view -> view.id().equals(serving))
+                .filter(view -> seen.ownEtcd() instanceof PeerState.Serving own && !own.learner())
+                .isEmpty();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,23 +16,44 @@ import java.util.Optional;
  * @param sawNewAt when a listing last had a new snapshot, on the monotonic clock
  */
 public record SnapshotListing(
-        Instant at, Duration ahead, List<SnapshotId> ids, Optional<SnapshotPoint> newest, Instant sawNewAt) {
+        Optional<ClusterId> cluster,
+        Instant at,
+        Duration ahead,
+        List<SnapshotId> ids,
+        Optional<SnapshotPoint> newest,
+        Instant sawNewAt) {
     public static final SnapshotListing NONE =
-            new SnapshotListing(Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Instant.MAX);
+            new SnapshotListing(Optional.empty(), Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Instant.MAX);
 
     public SnapshotListing next(
-            Instant now, Duration storeAhead, List<SnapshotId> listed, Optional<SnapshotPoint> latest) {
+            ClusterId of, Instant now, Duration storeAhead, List<SnapshotId> listed, Optional<SnapshotPoint> latest) {
         return new SnapshotListing(
-                now, storeAhead, listed, latest, ids.containsAll(listed) && !equals(NONE) ? sawNewAt : now);
+                Optional.of(of),
+                now,
+                storeAhead,
+                listed,
+                latest,
+                ids.containsAll(listed) && !equals(NONE) ? sawNewAt : now);
     }
 
-    /** After snapshots were marked as suspect. */
+    /** After a restore, the snapshots of the replaced cluster do not count. */
+    public boolean isOf(ClusterId present) {
+        return cluster.equals(Optional.of(present));
+    }
+
+    /** After snapshots were marked as suspect, or have vanished. */
     public SnapshotListing withoutNewest() {
-        return new SnapshotListing(at, ahead, ids, Optional.empty(), sawNewAt);
+        return new SnapshotListing(cluster, at, ahead, ids, Optional.empty(), sawNewAt);
+    }
+
+    /** Without a snapshot there is no backup at all, so no node waits for its turn, or for a round. */
+    public boolean isUrgent(SnapshotTurn turn) {
+        return newest.isEmpty() && turn.eligible();
     }
 
     public boolean isDue(SnapshotTurn turn, Duration interval, Instant wallClock, Instant now) {
-        return (!isUpToDate(interval, wallClock) && turn.hasCome(wallClock.plus(ahead), interval))
+        return isUrgent(turn)
+                || (!isUpToDate(interval, wallClock) && turn.hasCome(wallClock.plus(ahead), interval))
                 || turn.isOverdue(sinceNew(now), interval);
     }
 

@@ -10,7 +10,7 @@ import java.time.Instant;
  * @param at when that was noticed, or when the watch began, on the monotonic clock
  */
 public record WatchProgress(long changes, Instant at) {
-    private static final Duration UNTIL_STALLED = Duration.ofSeconds(30);
+    private static final Duration UNTIL_STALLED = Duration.ofSeconds(20);
 
     /** The progress once the watch has sent so many changes. */
     public WatchProgress reaching(long received, Instant now) {

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * @param beforeRestore whether a restore saved it just before it replaced the cluster
  * @param times when the cluster had that revision, by the clocks of both the node and the store; empty if an earlier version has saved it
  * @param quota of that member's database in bytes, if it is known
+ * @param usersVersion it has the users and roles of this version, or later ones; empty if that is not known
  */
 public record Snapshot(
         SnapshotId id,
@@ -50,7 +51,8 @@ public record Snapshot(
         boolean beforeRestore,
         Provenance provenance,
         List<Evidence> times,
-        OptionalLong quota) {
+        OptionalLong quota,
+        OptionalLong usersVersion) {
     /** {@code takenAt} is read before the data, and S3 rounds it down. */
     private static final Duration AFTER_TAKEN_AT = Duration.ofSeconds(2);
 
@@ -91,6 +93,7 @@ public record Snapshot(
                 false,
                 Provenance.UNKNOWN,
                 List.of(),
+                OptionalLong.empty(),
                 OptionalLong.empty());
     }
 
@@ -110,7 +113,8 @@ public record Snapshot(
                 beforeRestore,
                 provenance.asSuspect(),
                 times,
-                quota);
+                quota,
+                usersVersion);
     }
 
     /** What it proves about the time of its revision. */
@@ -155,6 +159,7 @@ public record Snapshot(
         provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
         provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
         quota.ifPresent(bytes -> json.addProperty("quota", bytes));
+        usersVersion.ifPresent(version -> json.addProperty("usersVersion", version));
         times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
         if (isSuspect()) {
             json.addProperty("suspect", true);
@@ -215,7 +220,8 @@ public record Snapshot(
                             new JsonPrimitive(true).equals(json.get("suspect")),
                             confirmationIn(json)),
                     timesIn(json),
-                    text(json, "quota").stream().mapToLong(Long::parseLong).findAny());
+                    number(json, "quota"),
+                    number(json, "usersVersion"));
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {
@@ -244,6 +250,10 @@ public record Snapshot(
 
     private static Optional<String> text(JsonObject json, String name) {
         return Optional.ofNullable(json.get(name)).map(JsonElement::getAsString);
+    }
+
+    private static OptionalLong number(JsonObject json, String name) {
+        return text(json, name).stream().mapToLong(Long::parseLong).findAny();
     }
 
     private static JsonObject object(JsonElement json) {

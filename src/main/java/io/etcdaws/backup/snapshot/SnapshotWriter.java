@@ -104,7 +104,8 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 snapshots.marksBeforeRestore(),
                 snapshots.provenanceOf(member),
                 member.times().stream().map(it -> it.orAt(now).orAt(begun)).toList(),
-                member.quota());
+                member.quota(),
+                member.usersVersion());
         // If this fails, the data stays: the description may have arrived although its answer did not.
         if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {
             deleteDataUnlessDescribed(id);

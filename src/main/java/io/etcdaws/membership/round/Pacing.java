@@ -12,6 +12,9 @@ import java.util.function.UnaryOperator;
  * they grow up to four intervals.
  */
 final class Pacing {
+    /** The longest pause while the backup waits for the first observation. */
+    static final Duration UNTIL_BACKUP_BEGINS = Duration.ofSeconds(10);
+
     private static final Duration FIRST_AFTER_FAILURE = Duration.ofSeconds(2);
 
     private static final int INTERVALS_AFTER_FAILURES = 4;

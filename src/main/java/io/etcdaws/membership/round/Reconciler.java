@@ -111,6 +111,7 @@ public final class Reconciler {
     private final Narrator narrator;
     private final RoundReporter reporter;
     private final Pacing pacing;
+    private final boolean hasBackup;
     private final ActorRef<TimeLimit.Command> timeLimit;
     private final ActorRef<MetadataReader.Command> metadata;
     private final ActorRef<GroupScanner.Command> scanner;
@@ -131,6 +132,7 @@ public final class Reconciler {
         this.narrator = new Narrator(environment.settings().mode());
         this.reporter = new RoundReporter(environment, narrator, parts.conditions(), parts.listener());
         this.pacing = new Pacing(environment.settings(), parts.jitter(), environment.now());
+        this.hasBackup = parts.actuators().snapshots().isPresent();
         Sources sources = parts.sources();
         ActorRef<RunResult> atTimeout = context.messageAdapter(RunResult.class, TimedOut::new);
         this.timeLimit = spawn(TimeLimit.create(environment, atTimeout), "time-limit");
@@ -403,8 +405,12 @@ public final class Reconciler {
             timeLimit.tell(new TimeLimit.Doing(outcome.result()));
         }
         Knowledge after = known.after(outcome.ending());
-        Duration pause = pacing.after(outcome.ending(), after.settled(), environment.now());
-        return endRound(after, outcome, after.untilHeartbeatAtMost(pause));
+        return endRound(after, outcome, pauseAfter(outcome.ending(), after));
+    }
+
+    private Duration pauseAfter(Ending ending, Knowledge known) {
+        Duration pause = known.untilHeartbeatAtMost(pacing.after(ending, known.settled(), environment.now()));
+        return hasBackup && known.last().isEmpty() ? Pacing.shorter(pause, Pacing.UNTIL_BACKUP_BEGINS) : pause;
     }
 
     /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */
@@ -412,7 +418,7 @@ public final class Reconciler {
         if (!environment.isPeriodic()) {
             return end(known, failure);
         }
-        Duration pause = known.untilHeartbeatAtMost(pacing.after(Ending.FAILED, known.settled(), environment.now()));
+        Duration pause = pauseAfter(Ending.FAILED, known);
         narrator.logFailure(failure.message(), pause, environment.now());
         return endRound(known.after(Ending.FAILED), Outcome.goOn(Ending.FAILED, failure.message()), pause);
     }

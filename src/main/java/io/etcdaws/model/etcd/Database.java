@@ -24,4 +24,9 @@ public record Database(long size, long inUse, boolean noSpace, boolean corrupt) 
     public static long usersVersion(long authRevision, boolean requiresLogin) {
         return 2 * authRevision + (requiresLogin ? 1 : 0);
     }
+
+    /** Whether this {@link #usersVersion} is that of a new database. Its revision is 1, or 0 if etcd does not report it. */
+    public static boolean neverHadUsers(long usersVersion) {
+        return usersVersion == usersVersion(0, false) || usersVersion == usersVersion(1, false);
+    }
 }

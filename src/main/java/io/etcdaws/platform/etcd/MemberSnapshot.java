@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param data etcd's database, followed by its SHA-256. Reading blocks
  * @param times when the cluster had that revision, by this node's clock
  * @param quota of the member's database in bytes, if it has reported one
+ * @param usersVersion of the users and roles just before the stream began, if the member has reported it
  */
 public record MemberSnapshot(
         ClusterId cluster,
@@ -32,7 +33,8 @@ public record MemberSnapshot(
         long revision,
         InputStream data,
         List<Evidence> times,
-        OptionalLong quota)
+        OptionalLong quota,
+        OptionalLong usersVersion)
         implements AutoCloseable {
     public MemberSnapshot {
         members = List.copyOf(members);
@@ -40,7 +42,7 @@ public record MemberSnapshot(
 
     public MemberSnapshot(
             ClusterId cluster, MemberId from, List<Member> members, String version, long revision, InputStream data) {
-        this(cluster, from, members, version, revision, data, List.of(), OptionalLong.empty());
+        this(cluster, from, members, version, revision, data, List.of(), OptionalLong.empty(), OptionalLong.empty());
     }
 
     /**
@@ -54,11 +56,15 @@ public record MemberSnapshot(
                         Stream.of(Evidence.reached(revision, begun)),
                         confirmed.stream().map(at -> Evidence.notPassed(revision, at)))
                 .toList();
-        return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota);
+        return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota, usersVersion);
     }
 
     public MemberSnapshot withQuota(OptionalLong bytes) {
-        return new MemberSnapshot(cluster, from, members, version, revision, data, times, bytes);
+        return new MemberSnapshot(cluster, from, members, version, revision, data, times, bytes, usersVersion);
+    }
+
+    public MemberSnapshot withUsersVersion(OptionalLong users) {
+        return new MemberSnapshot(cluster, from, members, version, revision, data, times, quota, users);
     }
 
     @Override

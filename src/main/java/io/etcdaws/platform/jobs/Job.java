@@ -36,6 +36,11 @@ public interface Job<S> {
     /** The pause after a failure. */
     Duration retryAfter();
 
+    /** The same if it depends on the state. A new state also changes a pause that has begun. */
+    default Duration retryAfter(S state) {
+        return retryAfter();
+    }
+
     /** Sees every occasion, also while work is under way. */
     default S observed(S state, Occasion occasion) {
         return state;

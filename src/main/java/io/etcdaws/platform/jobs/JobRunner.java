@@ -63,7 +63,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
     private Optional<Threads.Task<UnaryOperator<S>>> work = Optional.empty();
     private Optional<Condition> failure = Optional.empty();
     private boolean stalled;
-    private Instant retryAt = Instant.MIN;
+    private Instant failedAt = Instant.MIN;
 
     private JobRunner(
             ActorContext<Command> context,
@@ -139,7 +139,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
             log.error("unexpected error in the job '{}'", entry.name(), cause);
         }
         failure = found;
-        retryAt = parts.clock().instant().plus(job.retryAfter());
+        failedAt = parts.clock().instant();
     }
 
     private void onRoundEnded(RoundEnded round) {
@@ -156,6 +156,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
     private void proceed(boolean fresh, boolean succeeded) {
         occasion(fresh).ifPresent(occasion -> {
             state = job.observed(state, occasion);
+            Instant retryAt = failedAt.plus(job.retryAfter(state));
             if (work.isEmpty() && occasion.hasReached(retryAt)) {
                 job.due(state, occasion).ifPresent(this::begin);
                 if (work.isEmpty() && (fresh || succeeded)) {
@@ -174,6 +175,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
         Threads.Task<UnaryOperator<S>> task = Threads.start("job-" + entry.name(), due.action());
         work = Optional.of(task);
         stalled = false;
+        failedAt = Instant.MIN;
         timers.startSingleTimer(DeadlinePassed.class, new DeadlinePassed(due.deadline()), due.deadline());
         getContext().pipeToSelf(task.result(), (outcome, cause) -> new WorkEnded());
     }
@@ -201,7 +203,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
             // The interrupt may have closed what the instance holds.
             retire(new CompletableFuture<>());
             job = entry.create().apply(parts);
-            retryAt = parts.clock().instant().plus(job.retryAfter());
+            failedAt = parts.clock().instant();
             proceed(false, false);
         }
     }
@@ -223,7 +225,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
         Settings before = parts.settings();
         parts = configured.get();
         seen = Optional.empty();
-        retryAt = Instant.MIN;
+        failedAt = Instant.MIN;
         job = entry.create().apply(parts);
         state = job.reloaded(state, before);
     }

@@ -96,7 +96,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("snapshot", SnapshotJob::new),
             new Entry<>("drill", DrillJob::new),
             new Entry<>("prune", PruneJob::new),
-            new Entry<>(RecordJob.NAME, RecordJob::new),
+            new Entry<>(RecordJob.NAME, it -> new RecordJob(it, it.reports()::roundWanted)),
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
             new Entry<>("restorable", RestorableJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),

@@ -9,6 +9,8 @@ import io.etcdaws.backup.changes.FetchedChangesTest;
 import io.etcdaws.backup.changes.Overflow;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.store.FaultyStore;
+import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -336,15 +338,90 @@ class RecordJobTest {
     }
 
     @Test
-    void triesAFailedSnapshotAgainAfterAMinuteAlsoIfSnapshotsAreRare() throws IOException {
+    void savesASnapshotForUsersThatChangedBeforeItsFirstLookAndNoneAfterARestart() throws IOException {
+        etcd.usersVersion = 8;
+        Program first = cluster.start("a");
+        cluster.idle(5);
+        assertEquals(2, cluster.snapshotRevisions().size());
+
+        first.stop();
+        cluster.start("a");
+        cluster.idle(70);
+        assertEquals(2, cluster.snapshotRevisions().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2", "8, 3"})
+    void aSnapshotOfAnEarlierReleaseIsEnoughOnlyIfThereWereNeverAnyUsers(long usersVersion, int snapshots)
+            throws IOException {
+        etcd.usersVersion = usersVersion;
+        cluster.snapshots.saveFrom(
+                () -> FaultyStore.member(1, new byte[0]), cluster.clock.instant(), cluster.clock.instant());
+
+        cluster.start("a");
+        cluster.idle(70);
+
+        assertEquals(snapshots, cluster.snapshotRevisions().size());
+    }
+
+    @Test
+    void aGapDoesNotWaitForThePauseBetweenExtraSnapshots() throws IOException {
+        cluster.snapshotInterval = Duration.ofDays(1);
+        etcd.usersVersion = 8;
+        cluster.start("a");
+        cluster.idle(5);
+        etcd.stallWatches();
+        long last = etcd.write(10);
+        etcd.compact();
+
+        cluster.idle(30);
+
+        assertEquals(List.of(1L, 1L, last), cluster.snapshotRevisions());
+    }
+
+    @Test
+    void anExtraSnapshotDoesNotReadTheDatabaseWhileTheStoreIsDownAndFollowsSoonAfter() throws IOException {
+        cluster.store.tryToWrite = any -> {
+            throw new IOException("503");
+        };
+        long far = etcd.write(100_001);
+        etcd.snapshotsBegun = 0;
+        cluster.start("a");
+        cluster.idle(130);
+        assertEquals(0, etcd.snapshotsBegun);
+
+        cluster.store.tryToWrite = any -> {};
+        cluster.idle(8);
+
+        assertEquals(List.of(1L, far), cluster.snapshotRevisions());
+    }
+
+    @Test
+    void asksForARoundOnlyWhileItsMemberServesAndNoRoundHasSeenThat() {
+        Program program = cluster.start("a");
+        cluster.idle(20);
+        etcd.isCutOff = true;
+        program.seen = Scene.of("a").nodes("a not-serving").observation();
+        cluster.idle(20);
+        assertEquals(0, program.roundsWanted);
+
+        etcd.isCutOff = false;
+        cluster.idle(3);
+        assertEquals(1, program.roundsWanted);
+        cluster.idle(12);
+        assertEquals(2, program.roundsWanted);
+    }
+
+    @Test
+    void triesAFailedSnapshotAgainWithinSecondsAlsoIfSnapshotsAreRare() throws IOException {
         cluster.snapshotInterval = Duration.ofDays(1);
         cluster.store.failOnce(".db.gz", new IOException("the bucket is down"));
         long far = etcd.write(100_001);
 
         cluster.start("a");
-        cluster.idle(55);
+        cluster.idle(4);
         assertEquals(List.of(1L), cluster.snapshotRevisions());
-        cluster.idle(15);
+        cluster.idle(4);
 
         assertEquals(List.of(1L, far), cluster.snapshotRevisions());
     }
@@ -355,7 +432,7 @@ class RecordJobTest {
         cluster.busy(10);
         cluster.idle(120);
         etcd.stallWatches();
-        long last = cluster.busy(30);
+        long last = cluster.busy(20);
         assertEquals(1, etcd.watchesBegun());
 
         cluster.idle(6);

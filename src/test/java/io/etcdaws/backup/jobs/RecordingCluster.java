@@ -49,7 +49,8 @@ final class RecordingCluster implements AutoCloseable {
 
     /** Periodic mode on one node. */
     final class Program {
-        final Observation seen;
+        Observation seen;
+        int roundsWanted;
         final JobBench jobs = new JobBench(clock);
         Agreement agreement = Agreement.UNKNOWN;
         RecorderState state =
@@ -66,7 +67,8 @@ final class RecordingCluster implements AutoCloseable {
                     MaintenanceClient.class, Map.of("changesOf", () -> etcd, "preload", noHash, "status", noHash));
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
             jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
-            jobs.start(new JobRunner.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, limits)));
+            jobs.start(
+                    new JobRunner.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, () -> roundsWanted++, limits)));
             jobs.start("extra-snapshot");
         }
 

@@ -40,7 +40,7 @@ class RestorableJobTest {
     private void after(long seconds, RecorderState report) {
         clock.forward(Duration.ofSeconds(seconds));
         jobs.states.publish(
-                new RecordJob.State(clock.instant(), clock.instant(), Optional.of(report), Optional.empty()));
+                new RecordJob.State(clock.instant(), clock.instant(), Optional.of(report), Optional.empty(), false));
         jobs.settle();
     }
 

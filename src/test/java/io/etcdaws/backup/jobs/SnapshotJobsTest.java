@@ -136,7 +136,8 @@ class SnapshotJobsTest {
 
         rounds(10, Duration.ofMinutes(1));
 
-        assertEquals("[c1/2026-01-01T121300Z]", snapshots.list().toString());
+        assertEquals("[c1/2026-01-01T121100Z]", snapshots.list().toString());
+        assertEquals(2, streams);
         assertEquals(List.of(), jobs.kinds());
     }
 
@@ -162,7 +163,55 @@ class SnapshotJobsTest {
     }
 
     @Test
-    void triesAgainAfterATenthOfTheIntervalAndReportsWhy() throws IOException {
+    void testsAStoreThatIsDownEveryFiveSecondsWithoutReadingTheDatabase() throws IOException {
+        List<Instant> tests = new ArrayList<>();
+        store.tryToWrite = any -> {
+            tests.add(now);
+            throw new IOException("503");
+        };
+        rounds(200, Duration.ofSeconds(1));
+        assertEquals(List.of(40, 0, 0), List.of(tests.size(), store.listings, streams));
+
+        store.tryToWrite = any -> {};
+        round();
+        assertEquals(1, snapshots.list().size());
+    }
+
+    @Test
+    void readsTheDatabaseLessOftenIfOnlyTheUploadsFail() {
+        store.create = name -> {
+            throw new IOException("the disk is full");
+        };
+        rounds(60, Duration.ofSeconds(1));
+        assertEquals(5, streams, "after 0, 5, 15, 30 and 45 seconds");
+    }
+
+    @Test
+    void savesAnotherFirstSnapshotIfTheRecorderFindsNone() throws IOException {
+        round();
+        for (String name : store.list("")) {
+            store.delete(name);
+        }
+        now = now.plusSeconds(5);
+
+        jobs.states.publish(new RecordJob.State(now, now, Optional.empty(), Optional.empty(), true));
+        jobs.settle();
+
+        assertEquals(1, snapshots.list().size());
+    }
+
+    @Test
+    void triesALaterSnapshotAgainAfterATenthOfTheInterval() {
+        rounds(20, Duration.ofMinutes(1));
+        etcdAnswers = false;
+        rounds(18, Duration.ofSeconds(10));
+        assertEquals(2, streams);
+        round();
+        assertEquals(3, streams);
+    }
+
+    @Test
+    void triesTheFirstSnapshotAgainWithinSecondsAndReportsWhy() throws IOException {
         etcdAnswers = false;
         round();
         round();
@@ -171,7 +220,7 @@ class SnapshotJobsTest {
                 jobs.backups.orElseThrow().condition().orElseThrow().message().contains("connection refused"));
 
         etcdAnswers = true;
-        now = now.plus(Duration.ofMinutes(3));
+        now = now.plusSeconds(5);
         round();
 
         assertEquals(1, snapshots.list().size());
@@ -397,7 +446,7 @@ class SnapshotJobsTest {
         rounds(5, Duration.ofMinutes(1));
         assertEquals(List.of("12:00"), suspect());
         assertEquals(
-                "[c1/2026-01-01T121300Z, c1/2026-01-01T120000Z]",
+                "[c1/2026-01-01T121200Z, c1/2026-01-01T120000Z]",
                 snapshots.list().toString());
     }
 
@@ -442,7 +491,8 @@ class SnapshotJobsTest {
                 now,
                 now,
                 Optional.empty(),
-                Optional.of(new SnapshotRequests.Request(now, "of a gap", OptionalLong.empty()))));
+                Optional.of(new SnapshotRequests.Request(now, "of a gap", OptionalLong.empty(), true)),
+                false));
         jobs.settle();
         jobs.awaitsWork = true;
         verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());

@@ -161,6 +161,7 @@ enum BackupCase {
                 beforeRestore,
                 Provenance.UNKNOWN,
                 List.of(),
+                OptionalLong.empty(),
                 OptionalLong.empty());
         Files.createDirectories(store.resolve("etcd/" + cluster));
         Files.writeString(store.resolve("etcd/" + id + ".json"), description.toJson());

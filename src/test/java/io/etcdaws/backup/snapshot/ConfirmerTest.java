@@ -120,10 +120,11 @@ class ConfirmerTest {
 
     @Test
     void anExtraSnapshotIsConfirmed() throws IOException {
-        SnapshotRequests.Request request = new SnapshotRequests.Request(Samples.T0, "of a gap", OptionalLong.empty());
+        SnapshotRequests.Request request =
+                new SnapshotRequests.Request(Samples.T0, "of a gap", OptionalLong.empty(), true);
         JobBench jobs = jobs();
         jobs.start("extra-snapshot");
-        jobs.states.publish(new RecordJob.State(Samples.T0, Samples.T0, Optional.empty(), Optional.of(request)));
+        jobs.states.publish(new RecordJob.State(Samples.T0, Samples.T0, Optional.empty(), Optional.of(request), false));
 
         jobs.round(present);
 

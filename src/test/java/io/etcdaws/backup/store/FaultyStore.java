@@ -20,6 +20,7 @@ public final class FaultyStore implements SnapshotStore {
     public Supplier<Instant> clock = Instant::now;
     public Step create = name -> {};
     public Step open = name -> {};
+    public Step tryToWrite = name -> {};
     public int listings;
     public Step delete = name -> {};
     private final SnapshotStore files;
@@ -67,7 +68,8 @@ public final class FaultyStore implements SnapshotStore {
     }
 
     @Override
-    public Instant tryToWrite() {
+    public Instant tryToWrite() throws IOException {
+        tryToWrite.before("");
         return clock.get();
     }
 

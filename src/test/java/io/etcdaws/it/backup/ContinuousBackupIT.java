@@ -34,7 +34,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,13 +51,9 @@ class ContinuousBackupIT extends RecordingTest {
     void switchingAuthenticationOffAndOnCausesASnapshotEachTime(Etcd version) throws IOException {
         LabGroup group = groupOf(1, version, "--bcrypt-cost=4").serving();
         LabNode node = backedUp(group.node(0));
-        ChangeFiles files = files(group, LabGroup.clusterId(node));
         requireLogin(node);
         Processes.Running program = periodicMode(node.with("ETCD_AWS_SNAPSHOT_INTERVAL", "5m"));
         awaitSaid(program, RECORDING);
-        // The recorder first looks at the users between that line and its first file.
-        etcdctl(node, "put key value --user root:secret");
-        awaitSaved(files, 2);
         etcdctl(node, "user add later:secret --user root:secret");
         awaitSnapshotsOfUsers(program, 1);
 
@@ -96,14 +91,7 @@ class ContinuousBackupIT extends RecordingTest {
         awaitSaid(program, RECORDING);
         awaitTag(group);
         etcdctl(lost, "user add later:secret --user root:secret");
-        // The recorder notices only changes after its first look at the users, which nothing shows.
-        AtomicInteger roles = new AtomicInteger();
-        Awaitility.await("a snapshot for the users")
-                .pollInterval(Duration.ofMillis(500))
-                .until(() -> {
-                    etcdctl(lost, "role add role-" + roles.incrementAndGet() + " --user root:secret");
-                    return hasSaid(program, "because etcd's users or roles have changed");
-                });
+        awaitSnapshotsOfUsers(program, 1);
 
         String lease = etcdctl(lost, "lease grant 3000 --user root:secret").split(" ", -1)[1];
         etcdctl(lost, "put /kept/leased yes --user root:secret --lease " + lease);

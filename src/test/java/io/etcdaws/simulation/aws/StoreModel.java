@@ -50,6 +50,9 @@ public final class StoreModel {
     /** The descriptions whose data is lost. Data that another node uploads under the same name does not match them. */
     public final Set<String> orphans = new HashSet<>();
 
+    /** The files that it has accepted, and then lost. */
+    public final Map<String, byte[]> lostFiles = new HashMap<>();
+
     /** When it last lost a file. */
     public long lostAt = VirtualTime.NEVER;
 
@@ -105,7 +108,7 @@ public final class StoreModel {
                 world.note("store", "has another snapshot of that revision");
             }
         }
-        files.remove(name);
+        lostFiles.put(name, files.remove(name));
     }
 
     public SnapshotStore portOf(Program program) {

@@ -37,12 +37,6 @@ public enum Excuse {
      */
     PRUNED_EARLY,
     /**
-     * The cluster was lost before the recording began, and with it the writes since its first snapshot began. The recording
-     * begins a few seconds after that snapshot, or up to 20 seconds after it if a member runs without etcd-aws. Operators cannot
-     * prevent it.
-     */
-    FIRST_SNAPSHOT_TOO_RECENT,
-    /**
      * A fact that the action depends on changed in the seconds after the observation. For example, if a restore is cancelled just
      * after a node has read its tag, that node still sets its data aside. The data remains in {@code member.old-DATE}. Operators
      * cannot prevent it.

@@ -52,7 +52,7 @@ public record JobInvariants(Simulation world) {
         }
     }
 
-    /** Soon after the group has converged, a snapshot has what was written until the faults stopped, and the changes are recorded. */
+    /** Soon after the group has converged, a snapshot has what was written until the faults stopped, and the changes are recorded. With rare snapshots, only the first one is due. */
     final class BackupCatchesUp extends Invariant {
         private static final long SOON = 2 * (JobPorts.SNAPSHOT_INTERVAL.toMillis() + Program.INTERVAL.toMillis());
 
@@ -77,7 +77,7 @@ public record JobInvariants(Simulation world) {
         private void check(ClusterId cluster) {
             long revision = written.getOrDefault(cluster, 1L);
             StoredBackup backup = new StoredBackup(world.store.files, cluster);
-            boolean saved = backup.hasSnapshotWith(revision);
+            boolean saved = backup.hasSnapshotWith(world.plan.has(Option.RARE_SNAPSHOTS) ? 1 : revision);
             caughtUp = saved && (!world.plan.has(Option.RECORDING) || backup.isRecordedUpTo(revision + 1));
             boolean late = !caughtUp && world.convergedFor() > SOON;
             excused = late && world.excuses(Excuse.ONLY_WRONG_DATA, isRightOnlyOutside(cluster));

@@ -9,7 +9,6 @@ import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +40,6 @@ public final class LossCostsSeconds extends Invariant {
 
         boolean dueInBackup;
 
-        /** When the cluster and the store had last worked for long enough. */
-        long steadyAt;
-
         Kept(Write write, Entry entry, long at) {
             this.write = write;
             this.entry = entry;
@@ -58,9 +54,6 @@ public final class LossCostsSeconds extends Invariant {
     private final Simulation world;
     private final List<Kept> kept = new ArrayList<>();
     private final Map<Map<String, String>, Entry> entries = new HashMap<>();
-
-    /** By the cluster's directory in the store. */
-    private final Map<String, Long> firstSnapshotAt = new HashMap<>();
 
     public LossCostsSeconds(Simulation world) {
         this.world = world;
@@ -81,13 +74,6 @@ public final class LossCostsSeconds extends Invariant {
         return Optional.ofNullable(entries.get(write.values()));
     }
 
-    @Override
-    public void stored(String file) {
-        if (file.endsWith(".json")) {
-            firstSnapshotAt.putIfAbsent(Path.of(file).getName(1).toString(), world.time.now());
-        }
-    }
-
     /** Notes which writes the backup must have by now. */
     public void look() {
         if (world.aws.isTagged(tag -> tag.restore().isEmpty())) {
@@ -101,7 +87,6 @@ public final class LossCostsSeconds extends Invariant {
                 && world.survivingDisks().allMatch(it -> it.wrongValues == 0)) {
             for (Kept one : kept) {
                 one.dueInBackup |= one.at <= world.time.now() - RECORDED_AFTER;
-                one.steadyAt = world.time.now();
             }
         }
     }
@@ -151,16 +136,7 @@ public final class LossCostsSeconds extends Invariant {
                                 .computeIfAbsent(it.cluster(), cluster -> new StoredBackup(files, cluster).restorable())
                                 .ceiling(it.entry.state().keys().revision())
                         != null
-                || (it.dueInBackup && world.store.lostAt == VirtualTime.NEVER && !excusesLateRecording(it));
-    }
-
-    private boolean excusesLateRecording(Kept write) {
-        Long first = firstSnapshotAt.get(write.cluster().toString());
-        // A member without etcd-aws can have the first turn. The recording then begins with a takeover.
-        boolean unattended = world.outsiders.stream()
-                .anyMatch(host -> host.data != null && host.data.cluster.equals(write.cluster()));
-        long begunAfter = unattended ? RESUMED_AFTER : RECORDED_AFTER;
-        return world.excuses(Excuse.FIRST_SNAPSHOT_TOO_RECENT, first != null && write.steadyAt - first < begunAfter);
+                || (it.dueInBackup && world.store.lostAt == VirtualTime.NEVER);
     }
 
     /**

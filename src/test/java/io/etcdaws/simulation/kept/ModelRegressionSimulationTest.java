@@ -200,23 +200,4 @@ final class ModelRegressionSimulationTest {
                         "had the time to prove its values wrong",
                         "must be marked as suspect, and is");
     }
-
-    @Test
-    void aLossJustAfterTheFirstSnapshotIsExcused() {
-        KeptSchedule.of(
-                        7557750856803588460L,
-                        4,
-                        Version.V3_5_OLD,
-                        120_000,
-                        Option.HOOKS,
-                        Option.WEIGHTS,
-                        Option.RECORDING)
-                .at(9_178, Kind.BUCKET_FAILS, 2, 25)
-                .at(26_161, Kind.PAUSE_MACHINE, 3, 8)
-                .at(28_895, Kind.UNKNOWN_INSTANCE, 2, 36)
-                .at(57_783, Kind.UNKNOWN_INSTANCE, 2, 25)
-                .at(61_291, Kind.LOSE_ALL, 3, 26)
-                .at(63_264, Kind.LOSE_FILE, 2, 36)
-                .assertReaches("EXCUSED FIRST_SNAPSHOT_TOO_RECENT");
-    }
 }

@@ -103,12 +103,14 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         loads++;
         Optional<URI> location = Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Option.SNAPSHOTS));
         Optional<Duration> recording = DEFAULTS.changes().interval().filter(it -> world.plan.has(Option.RECORDING));
+        Duration interval =
+                world.plan.has(Option.RARE_SNAPSHOTS) ? DEFAULTS.snapshots().interval() : SNAPSHOT_INTERVAL;
         // Another endpoint makes the jobs forget what they know about the store.
         URI endpoint = URI.create("https://store-" + loads * (program.startedAt % 2));
         return SETTINGS.with("compareIntervalPerGigabyte", Duration.ofHours(loads))
                 .with(
                         "snapshots",
-                        new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.of(endpoint), Optional.empty()))
+                        new Settings.SnapshotPart(location, interval, Optional.of(endpoint), Optional.empty()))
                 .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
                 .with("recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
                 .with("maxLoss", world.plan.maxLoss())

@@ -41,6 +41,10 @@ import java.util.zip.CRC32C;
 /** Connects the jobs of one copy of the program to etcd. A call that no fault delays is answered at once, which saves switching threads. */
 public final class MaintenancePort extends EtcdPort implements MaintenanceClient {
     public static final long QUOTA = 2_000_000_000;
+
+    /** In milliseconds. */
+    public static final long LONGEST_SNAPSHOT = 8_000;
+
     private static final String LOG_WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket";
 
     private final RandomGenerator random;
@@ -78,7 +82,8 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
                                         member.disk.members(),
                                         world.etcd.version.text,
                                         member.state().keys().revision(),
-                                        EtcdStream.snapshot(member, Duration.ofMillis(random.nextLong(200, 8_000))))))
+                                        EtcdStream.snapshot(
+                                                member, Duration.ofMillis(random.nextLong(200, LONGEST_SNAPSHOT))))))
                 .thenApply(it -> it.getValue().timed(Optional.of(asked).filter(any -> it.getKey()), wallClock()));
     }
 

@@ -1,7 +1,6 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -35,14 +34,9 @@ public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implement
         return EtcdException.await(client.read(member, api -> api.timeToLive(lease)));
     }
 
-    /** The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
     @Override
     public long usersVersion(OptionalLong last) {
-        long revision = EtcdException.await(client.metrics(member)).authRevision();
-        // etcd logs an error for each request without a login. Switching authentication off raises the revision.
-        boolean requiresLogin = last.equals(OptionalLong.of(Database.usersVersion(revision, true)))
-                || EtcdException.await(client.read(member, V3Api::requiresLogin));
-        return Database.usersVersion(revision, requiresLogin);
+        return EtcdException.await(client.usersVersion(member, last));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.etcdaws.platform.etcd.client;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -152,10 +153,29 @@ public final class HttpEtcdClient implements MaintenanceClient {
     @Override
     public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
         CompletionStage<OptionalLong> quota = quota(via);
+        // The users are read first, so that the snapshot holds at least what it says.
+        return usersVersion(via, OptionalLong.empty())
+                .thenApply(OptionalLong::of)
+                .exceptionally(failure -> OptionalLong.empty())
+                .thenCompose(users -> timedStream(via).thenApply(it -> it.withUsersVersion(users)))
+                .thenCombine(quota, MemberSnapshot::withQuota);
+    }
+
+    private CompletionStage<MemberSnapshot> timedStream(Endpoint via) {
         Instant asked = Instant.now();
         return Stages.optional(confirmed(via))
-                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())))
-                .thenCombine(quota, MemberSnapshot::withQuota);
+                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
+    }
+
+    /** See {@link ChangeSource#usersVersion}. The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
+    CompletionStage<Long> usersVersion(Endpoint of, OptionalLong last) {
+        return metrics(of).thenApply(MemberMetrics::authRevision).thenCompose(revision -> {
+            // etcd logs an error for each request without a login. Switching authentication off raises the revision.
+            boolean unchanged = last.equals(OptionalLong.of(Database.usersVersion(revision, true)));
+            CompletionStage<Boolean> requiresLogin =
+                    unchanged ? CompletableFuture.completedFuture(true) : read(of, V3Api::requiresLogin);
+            return requiresLogin.thenApply(it -> Database.usersVersion(revision, it));
+        });
     }
 
     /** Empty also if the member does not answer. */

@@ -31,6 +31,7 @@ public final class FakeChangeSource implements ChangeSource {
     public volatile Runnable beforePosition = () -> {};
     public long usersVersion;
     public long bytesInUse;
+    public int snapshotsBegun;
     public volatile long lease;
     public volatile int paddingBytes;
     public volatile Supplier<OptionalLong> timeToLive = OptionalLong::empty;
@@ -129,7 +130,8 @@ public final class FakeChangeSource implements ChangeSource {
 
     @Override
     public MemberSnapshot snapshot() {
-        return FaultyStore.member(position().revision(), new byte[0]);
+        snapshotsBegun++;
+        return FaultyStore.member(position().revision(), new byte[0]).withUsersVersion(OptionalLong.of(usersVersion));
     }
 
     private static ByteBuffer frame(ProtobufWriter answer) {
