@@ -2,12 +2,15 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.Machine;
+import io.etcdaws.node.Programs;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds out what etcd's user could replace. Root neither obeys nor runs such a file, and writes into no such directory. */
@@ -21,6 +24,20 @@ record EtcdUser(Machine machine, String user, String group) {
                 machine,
                 machine.programs().run("id", "--user", "etcd").output().strip(),
                 machine.programs().run("id", "--group", "etcd").output().strip());
+    }
+
+    /** Runs a program as that user. etcd 3.4 needs the variable on arm64. */
+    Programs.Result run(String... command) throws IOException {
+        List<String> words =
+                new ArrayList<>(List.of("setpriv", "--reuid=etcd", "--regid=etcd", "--init-groups", "--no-new-privs"));
+        words.addAll(List.of(command));
+        return machine.programs().run(words, Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"));
+    }
+
+    /** Whether a test such as {@code -r} holds for that user. Until the user exists, nothing speaks against it. */
+    boolean passes(String test, String file) throws IOException {
+        return user.isEmpty()
+                || run("test", test, machine.path(file).toString()).succeeded();
     }
 
     void requireNoAccess(String file) throws IOException, CommandFailed {

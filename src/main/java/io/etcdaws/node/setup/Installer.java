@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Turns the plan of {@code setup} into its list of changes. */
 final class Installer {
@@ -131,10 +132,22 @@ final class Installer {
     private void prepareDirectories(WayBack back) throws IOException {
         if (!options.isProxy()) {
             giveToEtcd(Layout.DATA, "rwx------", back);
+            String data = options.dataDirectory();
+            if (!data.equals(Layout.DATA) && isUnused(data)) {
+                giveToEtcd(data, "rwx------", back);
+            }
         }
         giveToEtcd(Layout.STATE, "rwxr-xr-x", back);
         back.keep(Layout.PEERS_FILE);
         host.machine().link(Layout.PEERS_FILE, Layout.STATE + "/etcd-peers");
+    }
+
+    /** Another program may need a directory that has content. */
+    private boolean isUnused(String directory) {
+        return directory.startsWith("/")
+                && Stream.ofNullable(host.path(directory).toFile().list())
+                        .flatMap(Stream::of)
+                        .allMatch("lost+found"::equals);
     }
 
     private void giveToEtcd(String name, String mode, WayBack back) throws IOException {

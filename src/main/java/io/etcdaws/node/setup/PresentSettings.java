@@ -8,9 +8,6 @@ import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +17,11 @@ import java.util.function.Function;
 /** Compares the settings of this node, including those that were edited by hand, with those of a run. */
 record PresentSettings(Host host) {
     Map<String, String> ofEtcdAws() throws IOException {
-        return variables(host.machine().read(Layout.SETTINGS).orElse(""));
+        return in(Layout.SETTINGS);
+    }
+
+    Map<String, String> in(String file) throws IOException {
+        return variables(host.machine().read(file).orElse(""));
     }
 
     /** Empty for a file that is new, or has no settings. */
@@ -40,21 +41,22 @@ record PresentSettings(Host host) {
         Map<String, String> before = new HashMap<>();
         Map<String, String> after = new HashMap<>();
         for (String file : List.of(Layout.SETTINGS, Layout.ETCD_SETTINGS)) {
-            Optional<String> present = host.machine().read(file);
-            if (present.isPresent()) {
-                before.putAll(variables(present.get()));
-                after.putAll(variables(files.getOrDefault(file, "")));
-            }
+
+            before.putAll(in(file));
+            after.putAll(variables(files.getOrDefault(file, "")));
         }
         SettingChanges changes = new SettingChanges(before, after);
-        Path member = host.path(changes.dataDirectory() + "/member");
-        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS) || new DataVolume(host).isUnmounted()) {
-            Host.refuse(changes.whyFatal(member.resolve("snap/db").toFile().length()));
+        DataSearch search = new DataSearch(host);
+        Optional<String> directory =
+                changes.dataDirectories().stream().filter(search::hasMember).findFirst();
+        if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
+            Host.refuse(changes.whyFatal(
+                    search.read(directory.orElse(changes.dataDirectories().get(0)))));
         }
     }
 
     /** Of a broken file, which setup is there to replace, the sound lines count. */
-    private static Map<String, String> variables(String text) {
+    static Map<String, String> variables(String text) {
         Map<String, String> variables = new HashMap<>();
         try {
             EnvironmentFile.parse("", text.getBytes(StandardCharsets.UTF_8))

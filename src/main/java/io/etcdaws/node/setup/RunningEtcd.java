@@ -1,7 +1,5 @@
 package io.etcdaws.node.setup;
 
-import static io.etcdaws.node.rules.setup.Layout.DATA;
-
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -60,16 +58,9 @@ record RunningEtcd(Host host, long process) {
         }
     }
 
-    /** With another data directory, etcd would start empty. */
-    void requireDataHere() throws IOException, CommandFailed {
-        Path data = host.path(DATA);
-        String expected = (Files.exists(data) ? data.toRealPath() : data) + DATABASE;
-        Optional<String> other = openDatabase().filter(file -> !file.equals(expected));
-        if (other.isPresent()) {
-            throw Host.failure("the etcd on this machine has its data in "
-                    + other.get().replace(DATABASE, "") + ". Stop it, move the directory member to " + DATA
-                    + ", and run this again; nothing was changed");
-        }
+    /** The real path of the data directory that the process has open. */
+    Optional<String> dataDirectory() {
+        return openDatabase().map(file -> file.substring(0, file.length() - DATABASE.length()));
     }
 
     private Optional<String> openDatabase() {
@@ -100,10 +91,11 @@ record RunningEtcd(Host host, long process) {
         return !Files.exists(host.path(Layout.ETCD)) && Files.exists(host.path(packaged)) ? packaged : Layout.ETCD;
     }
 
-    Restart planRestart(Optional<Path> newEtcd, boolean settingsChange, Tls tls) throws IOException, CommandFailed {
+    Restart planRestart(Optional<Path> newEtcd, boolean settingsChange, Tls tls, String data)
+            throws IOException, CommandFailed {
         if (process == 0) {
             // The snapshot and the rollback both require a running etcd.
-            if (newEtcd.isPresent() && Files.isDirectory(host.path(DATA + "/member"))) {
+            if (newEtcd.isPresent() && new DataSearch(host).hasMember(data)) {
                 throw Host.failure(
                         "etcd does not run on this node; nothing was changed",
                         Fix.of("start it before you upgrade it", ToolCommand.START_ETCD)

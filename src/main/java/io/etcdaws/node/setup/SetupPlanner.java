@@ -41,9 +41,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
     /** The checks that need no package. */
     public Tls check() throws IOException, CommandFailed, Misuse {
         checkUsage();
-        if (!options.isProxy()) {
-            RunningEtcd.on(host).requireDataHere();
-        }
+
         Tls tls = Tls.OFF;
         if (options.tlsAuthority().isPresent()) {
             tls = host.certificates().checkAuthority(options.tlsAuthority().get(), options.tlsNames(), host::say);
@@ -53,6 +51,10 @@ public record SetupPlanner(Host host, SetupOptions options) {
         }
         refuse(Mistakes.with(tls, options));
         new PresentSettings(host).requireSurvivable(SettingsFiles.of(options, tls, Forwarder.NONE));
+        if (!options.isProxy()) {
+            new DataSearch(host).requireNoneOutside(options.dataDirectory());
+        }
+        new SettingsCheck(host, options, tls).requireLoadable();
         return tls;
     }
 
@@ -68,6 +70,11 @@ public record SetupPlanner(Host host, SetupOptions options) {
         }
         Tls tls = check();
         Optional<EtcdRelease> etcd = EtcdRelease.fetch(host, options);
+        if (!options.isProxy()) {
+            new SettingsCheck(host, options, tls)
+                    .requireAcceptedBy(
+                            etcd.flatMap(EtcdRelease::newEtcd).orElse(host.path(RunningEtcd.installedPath(host))));
+        }
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         Units units = Units.of(
@@ -78,7 +85,8 @@ public record SetupPlanner(Host host, SetupOptions options) {
         if (options.restartLimit().isPresent() && !options.isProxy()) {
             boolean settingsChange =
                     files.stream().anyMatch(file -> file.path().equals(Layout.ETCD_SETTINGS) && file.differs());
-            restart = RunningEtcd.on(host).planRestart(etcd.flatMap(EtcdRelease::newEtcd), settingsChange, tls);
+            restart = RunningEtcd.on(host)
+                    .planRestart(etcd.flatMap(EtcdRelease::newEtcd), settingsChange, tls, options.dataDirectory());
         }
         Optional<DataVolume.Mount> mount = options.dataDevice().isPresent()
                 ? new DataVolume(host).plan(options.dataDevice().get())
@@ -121,6 +129,11 @@ public record SetupPlanner(Host host, SetupOptions options) {
                 .flatMap(location -> SettingsFiles.allowingToWrite(location.getPath()));
         if (dropIn.isPresent()) {
             files.add(file(Layout.SNAPSHOTS_DROP_IN, dropIn.get(), Access.PUBLIC));
+        }
+        for (String file : Layout.DIRECTORIES_DROP_INS) {
+            if (!options.otherDirectories().isEmpty() || Files.exists(host.path(file))) {
+                files.add(file(file, SettingsFiles.forDirectories(options.otherDirectories()), Access.PUBLIC));
+            }
         }
         for (String unit : units.copied()) {
             String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));

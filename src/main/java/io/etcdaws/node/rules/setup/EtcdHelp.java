@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -45,8 +46,22 @@ public record EtcdHelp(Map<String, String> defaults) {
         return defaults.containsKey(name) || SPECIAL.containsKey(name);
     }
 
+    /** Why etcd would not start because of these names among the settings. */
+    public Optional<String> whyRefused(Collection<String> names, Map<String, String> settings) {
+        for (String name : names) {
+            String value = settings.getOrDefault(name, "");
+            Optional<String> requirement = unmetBy(name, value);
+            if (requirement.isPresent()) {
+                return Optional.of(name + " must be " + requirement.get() + ", not " + value);
+            }
+        }
+        return unless(
+                allowsTimeouts(settings),
+                "ETCD_ELECTION_TIMEOUT must be at least five times ETCD_HEARTBEAT_INTERVAL, and at most 50000");
+    }
+
     /** What the value must be, if it is something else. */
-    public Optional<String> unmetBy(String name, String value) {
+    private Optional<String> unmetBy(String name, String value) {
         String usual = defaults.getOrDefault(name, "");
         if (SPECIAL.containsKey(name)) {
             return unless(value.matches(SPECIAL.get(name)), "a value that etcd --help names, such as " + usual);
@@ -64,7 +79,7 @@ public record EtcdHelp(Map<String, String> defaults) {
     }
 
     /** Whether etcd starts with the two timeouts of these settings. */
-    public boolean allowsTimeouts(Map<String, String> settings) {
+    private boolean allowsTimeouts(Map<String, String> settings) {
         long heartbeat = number("ETCD_HEARTBEAT_INTERVAL", settings);
         long election = number("ETCD_ELECTION_TIMEOUT", settings);
         return heartbeat > 0 && 5 * heartbeat <= election && election <= 50_000;

@@ -1,5 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
+import java.util.List;
+
 /** Where things are on a node. */
 public final class Layout {
     public static final String PROGRAM = "/opt/etcd-aws";
@@ -15,6 +17,9 @@ public final class Layout {
     public static final String PEERS_FILE = "/etc/sysconfig/etcd-peers";
     public static final String UNITS = "/etc/systemd/system";
     public static final String SNAPSHOTS_DROP_IN = UNITS + "/etcd-aws.service.d/snapshots.conf";
+    public static final List<String> DIRECTORIES_DROP_INS = List.of(
+            UNITS + "/etcd.service.d/etcd-aws-directories.conf",
+            UNITS + "/etcd-aws.service.d/etcd-aws-directories.conf");
     public static final String BINARIES = "/usr/local/bin";
     public static final String ETCD = BINARIES + "/etcd";
 

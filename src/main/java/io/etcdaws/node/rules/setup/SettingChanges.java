@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The settings of a node, by name, before and after a run of {@code setup}. */
@@ -24,9 +25,32 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                     .findFirst()
                     .orElse(byDefault);
         }
+
+        /** Whether most members have the value of these settings. */
+        boolean fits(Map<String, String> settings, MemberData data) {
+            List<Set<String>> real = data.valuesOf(names.get(0));
+            return 2
+                            * real.stream()
+                                    .filter(values -> values.contains(in(settings)))
+                                    .count()
+                    > real.size();
+        }
+
+        /** The setting as a member has it, if none has the value of these settings. */
+        Optional<String> correctionOf(Map<String, String> settings, MemberData data) {
+            List<String> real = data.valuesOf(names.get(0)).stream()
+                    .flatMap(Set::stream)
+                    .sorted()
+                    .toList();
+            return real.stream().anyMatch(in(settings)::equalsIgnoreCase)
+                    ? Optional.empty()
+                    : real.stream().findFirst().map(value -> names.get(0) + "=" + value);
+        }
     }
 
     private static final Fixed DATA = new Fixed(List.of("ETCD_DATA_DIR"), Layout.DATA, DATA_LOST);
+    private static final Fixed OWN_DATA =
+            new Fixed(List.of("ETCD_AWS_ETCD_DATA_DIR", "ETCD_DATA_DIR"), Layout.DATA, DATA_LOST);
     private static final List<Fixed> FIXED = List.of(
             new Fixed(List.of("PROXY_ASG"), "", "it would become a proxy without leaving the cluster"),
             new Fixed(List.of("ETCD_AWS_ETCD_PEER_SCHEME", "ETCD_PEER_SCHEME"), "http", CUT_OFF),
@@ -34,7 +58,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
             new Fixed(List.of("ETCD_AWS_ETCD_PEER_PORT", "ETCD_SERVER_PORT"), "2380", CUT_OFF),
             new Fixed(List.of("ETCD_AWS_ETCD_CLIENT_PORT", "ETCD_CLIENT_PORT"), "2379", CUT_OFF),
             DATA,
-            new Fixed(List.of("ETCD_AWS_ETCD_DATA_DIR", "ETCD_DATA_DIR"), Layout.DATA, DATA_LOST),
+            OWN_DATA,
             new Fixed(List.of("ETCD_WAL_DIR"), "", DATA_LOST),
             new Fixed(List.of("ETCD_AWS_ETCD_WAL_DIR", "ETCD_WAL_DIR"), "", DATA_LOST));
 
@@ -66,19 +90,35 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         return secret ? "***" : Passwords.hidden(value);
     }
 
-    /** Where etcd has its data so far. */
-    public String dataDirectory() {
-        return DATA.in(before);
+    /** Where etcd may have its data so far, the most likely place first. */
+    public List<String> dataDirectories() {
+        return List.of(OWN_DATA.in(before), DATA.in(before), OWN_DATA.in(after));
     }
 
-    /** Why a node with a member's data must not get the new settings. Without earlier ones, as in a takeover, nothing is known. */
-    public Optional<String> whyFatal(long databaseBytes) {
-        if (before.isEmpty() || before.containsKey("PROXY_ASG")) {
+    /** Why a node with a member's data must not get the new settings. */
+    public Optional<String> whyFatal(MemberData data) {
+        if (before.containsKey("PROXY_ASG")) {
             return Optional.empty();
         }
+        return before.isEmpty() ? whyFirstAreFatal(data) : whyChangeIsFatal(data);
+    }
+
+    private Optional<String> whyFirstAreFatal(MemberData data) {
+        List<String> needed = FIXED.stream()
+                .filter(fixed -> fixed.harm().equals(CUT_OFF))
+                .flatMap(fixed -> fixed.correctionOf(after, data).stream())
+                .toList();
+        return needed.isEmpty() || after.containsKey("PROXY_ASG")
+                ? Optional.empty()
+                : Optional.of("this node is a member of a cluster. With these settings, " + CUT_OFF
+                        + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)
+                        + "; nothing was changed");
+    }
+
+    private Optional<String> whyChangeIsFatal(MemberData data) {
         Map<String, List<String>> byHarm = new LinkedHashMap<>();
         changed()
-                .forEach(name -> harmOf(name, databaseBytes)
+                .forEach(name -> harmOf(name, data)
                         .ifPresent(harm -> byHarm.computeIfAbsent(harm, any -> new ArrayList<>())
                                 .add(name)));
         return byHarm.entrySet().stream()
@@ -89,10 +129,13 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                         + " docs/install-node.md; nothing was changed");
     }
 
-    private Optional<String> harmOf(String name, long databaseBytes) {
+    private Optional<String> harmOf(String name, MemberData data) {
         String value = after.getOrDefault(name, "");
         if (value.isEmpty() && name.matches("ETCD_(PEER_)?(CERT|KEY|TRUSTED_CA)_FILE")) {
-            return Optional.of(CUT_OFF);
+            List<Set<String>> schemes =
+                    data.valuesOf(name.contains("_PEER_") ? "ETCD_PEER_SCHEME" : "ETCD_CLIENT_SCHEME");
+            boolean unused = !schemes.isEmpty() && schemes.stream().allMatch(Set.of("http")::equals);
+            return unused ? Optional.empty() : Optional.of(CUT_OFF);
         }
         if (name.equals(TOKEN) && before.containsKey(TOKEN)) {
             return Optional.of("it would no longer have the cluster token of the other nodes");
@@ -103,12 +146,13 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         if (name.equals("ETCD_FORCE_NEW_CLUSTER") && value.matches("(?i)1|t|true")) {
             return Optional.of("it would form a second cluster");
         }
-        if (name.equals(Quota.VARIABLE) && quotaIn(after) < Math.min(databaseBytes, quotaIn(before))) {
+        if (name.equals(Quota.VARIABLE) && quotaIn(after) < Math.min(data.databaseBytes(), quotaIn(before))) {
             return Optional.of("its database would exceed the quota, and the cluster would refuse all writes");
         }
         return FIXED.stream()
                 .filter(fixed ->
                         fixed.names().contains(name) && !fixed.in(before).equals(fixed.in(after)))
+                .filter(fixed -> !fixed.fits(after, data))
                 .map(Fixed::harm)
                 .findFirst();
     }

@@ -3,13 +3,17 @@ package io.etcdaws.node.rules.setup;
 import static io.etcdaws.node.rules.setup.Layout.PKI;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Decides the settings of etcd, of etcd-aws and of its other units. */
 public final class SettingsFiles {
     /** The setting that names a second log group. */
     public static final String AUDIT_LOG_COPY = "AUDIT_LOG_COPY";
+
+    private static final String DROP_IN_HEADER = "# Written by etcd-aws setup, which replaces it.\n";
 
     private SettingsFiles() {}
 
@@ -35,10 +39,23 @@ public final class SettingsFiles {
      * directory does not keep it from starting. Empty if no line can hold the name.
      */
     public static Optional<String> allowingToWrite(String directory) {
-        String escaped = directory.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
-        return Optional.of("# Written by etcd-aws setup, which replaces it.\n[Service]\nReadWritePaths=\"-" + escaped
-                        + "\"\n")
-                .filter(text -> directory.matches("/\\P{Cntrl}*"));
+
+        return Optional.of(DROP_IN_HEADER + writable(directory)).filter(text -> directory.matches("/\\P{Cntrl}*"));
+    }
+
+    /** The drop-in with which a unit waits for the disks of etcd's directories, and may write to them. */
+    public static String forDirectories(List<String> directories) {
+        return directories.stream()
+                .map(it -> "[Unit]\nRequiresMountsFor=" + quoted(it) + "\n" + writable(it))
+                .collect(Collectors.joining("", DROP_IN_HEADER, ""));
+    }
+
+    private static String writable(String directory) {
+        return "[Service]\nReadWritePaths=" + quoted("-" + directory) + "\n";
+    }
+
+    private static String quoted(String word) {
+        return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
     }
 
     private static String ofEtcdAws(SetupOptions options, Tls tls, Forwarder forwarder) {

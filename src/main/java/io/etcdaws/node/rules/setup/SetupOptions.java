@@ -244,6 +244,25 @@ public final class SetupOptions {
                 .filter(value -> !value.isEmpty());
     }
 
+    public String dataDirectory() {
+        return setting("ETCD_AWS_ETCD_DATA_DIR").orElse(Layout.DATA);
+    }
+
+    /** Where etcd writes, outside the usual data directory. It makes the directory of its write-ahead log by renaming another one. */
+    public List<String> otherDirectories() {
+        Stream<String> parents = Stream.of("ETCD_WAL_DIR", "ETCD_LOG_OUTPUTS")
+                .flatMap(name -> Stream.of(EnvironmentLines.withoutOwnQuotes(etcdSettings.getOrDefault(name, ""))
+                        .split(",")))
+                .map(path -> path.replaceFirst("/[^/]+/*$", ""));
+        return isProxy()
+                ? List.of()
+                : Stream.concat(Stream.of(dataDirectory()), parents)
+                        .filter(path ->
+                                path.matches("/(?!dev(/|$))\\P{Cntrl}+") && !(path + "/").startsWith(Layout.DATA + "/"))
+                        .distinct()
+                        .toList();
+    }
+
     public boolean wantsSessionManager() {
         return flags.contains("--session-manager");
     }

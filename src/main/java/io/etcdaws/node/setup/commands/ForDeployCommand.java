@@ -75,21 +75,16 @@ public final class ForDeployCommand implements Query {
     }
 
     private static void check(Map<String, String> settings, EtcdHelp help) throws Misuse {
-        for (Map.Entry<String, String> setting : settings.entrySet()) {
-            String name = setting.getKey();
+        for (String name : settings.keySet()) {
             if (!help.knows(name)) {
                 String own = name.replaceFirst("ETCD_", "ETCD_AWS_");
                 throw new Misuse("this version of etcd has no setting " + name
                         + Suggestion.clause(name, Settings.isVariable(own) ? List.of(own) : help.names()));
             }
-            Optional<String> requirement = help.unmetBy(name, setting.getValue());
-            if (requirement.isPresent()) {
-                throw new Misuse(name + " must be " + requirement.get() + ", not " + setting.getValue());
-            }
         }
-        if (!help.allowsTimeouts(settings)) {
-            throw new Misuse(
-                    "ETCD_ELECTION_TIMEOUT must be at least five times ETCD_HEARTBEAT_INTERVAL, and at most 50000");
+        Optional<String> why = help.whyRefused(settings.keySet(), settings);
+        if (why.isPresent()) {
+            throw new Misuse(why.get());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.node.rules.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -45,12 +46,15 @@ class SettingChangesTest {
         assertEquals(
                 fatal,
                 new SettingChanges(settings(before), settings(after))
-                        .whyFatal(3L << 30)
+                        .whyFatal(new MemberData(Layout.DATA, 3L << 30, List.of()))
                         .isPresent());
     }
 
     @Test
-    void aTakeoverMayBringAnySetting() {
-        assertEquals(Optional.empty(), new SettingChanges(Map.of(), settings("ETCD_PEER_SCHEME=https")).whyFatal(0));
+    void theFirstRunMayBringAnySettingIfTheMembersAreUnknown() {
+        assertEquals(
+                Optional.empty(),
+                new SettingChanges(Map.of(), settings("ETCD_PEER_SCHEME=https"))
+                        .whyFatal(new MemberData(Layout.DATA, 0, List.of())));
     }
 }

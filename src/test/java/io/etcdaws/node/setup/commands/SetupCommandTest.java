@@ -319,7 +319,7 @@ class SetupCommandTest {
         setup.succeeds("");
         String url = "https://me:hunter2@files.invalid/etcd?signature=hunter2";
         String options = SIGNAL + host.release(url, program("amd", ""))
-                + " --set HTTPS_PROXY=me:hunter2@proxy --set ETCD_AWS_ETCD_PASSWORD=hunter2 ";
+                + " --set HTTPS_PROXY=me:hunter2@proxy --set AWS_SECRET_ACCESS_KEY=hunter2 ";
 
         for (String more : List.of(
                 "--dry-run",

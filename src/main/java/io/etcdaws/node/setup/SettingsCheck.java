@@ -1,0 +1,133 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.setup.EtcdHelp;
+import io.etcdaws.node.rules.setup.Forwarder;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SettingsFiles;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
+import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.credentials.CredentialFiles;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Refuses settings with which etcd or etcd-aws would not start. Writes only to the host's private directory. */
+record SettingsCheck(Host host, SetupOptions options, Tls tls) {
+    private static final String CA_BUNDLE = "(ETCD_AWS_)?AWS_CA_BUNDLE";
+    private static final String INPUT_FILE = "ETCD_.*(CA|CERT|KEY|CRL|PASSWORD|TOKEN)_FILE|" + CA_BUNDLE;
+
+    /** Periodic mode reads one file. One-shot mode runs in etcd's unit, and also gets the variables of etcd. */
+    void requireLoadable() throws IOException, Misuse {
+        try {
+            Map<String, String> variables = variablesIn(Layout.SETTINGS);
+            load(Mode.PERIODIC, variables);
+            if (!options.isProxy() && !options.etcdSettings().isEmpty()) {
+                variables.putAll(variablesIn(Layout.ETCD_SETTINGS));
+                load(Mode.ONCE, variables);
+            }
+        } catch (ConfigurationException | CredentialsException e) {
+            throw refusal(String.valueOf(e.getMessage()).replace(host.work().toString(), ""));
+        }
+    }
+
+    /** As the launcher passes them on. */
+    Map<String, String> variablesIn(String file) {
+        String content = SettingsFiles.of(options, tls, Forwarder.NONE).getOrDefault(file, "");
+        Map<String, String> variables = new TreeMap<>();
+        EnvironmentFile.parse(file, content.getBytes(StandardCharsets.UTF_8))
+                .assignments()
+                .forEach(it -> variables.put(it.name(), it.value()));
+        variables.remove("ETCD_AWS_JAVA_HOME");
+        return variables;
+    }
+
+    private void load(Mode mode, Map<String, String> given) throws IOException, Misuse, CredentialsException {
+        Map<String, String> variables = new HashMap<>(given);
+        boolean hasAllFiles = true;
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            String file = variable.getValue();
+            if (!variable.getKey().matches(INPUT_FILE) || !file.startsWith("/")) {
+                continue;
+            }
+            if (comesLater(variable.getKey(), file)) {
+                hasAllFiles = false;
+                variable.setValue(variable.getKey().matches(CA_BUNDLE) ? "" : standInFor(file));
+            } else {
+                variable.setValue(host.path(file).toString());
+            }
+        }
+        Overrides none = new Overrides(
+                mode,
+                mode == Mode.PERIODIC,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Optional.empty());
+        Settings settings = Settings.load(none, variables);
+        if (hasAllFiles) {
+            new CredentialFiles(settings.etcd()).load();
+        }
+    }
+
+    /** This run makes the node's own certificates, and an image may get its files when it boots. */
+    private boolean comesLater(String name, String file) throws IOException, Misuse {
+        if (tls.isOn() && Stream.of(PkiFile.values()).anyMatch(own -> own.path().equals(file))) {
+            return true;
+        }
+        if (Files.isRegularFile(host.path(file)) && EtcdUser.of(host.machine()).passes("-r", file)) {
+            return false;
+        }
+        String problem = "etcd's user cannot read " + file + ", which " + name + " names";
+        if (options.starts() || new DataSearch(host).hasMember(options.dataDirectory())) {
+            throw refusal(problem);
+        }
+        host.say("warning: " + problem + ". etcd does not start without it");
+        return true;
+    }
+
+    private String standInFor(String file) throws IOException {
+        Path standIn = Path.of(host.work().toString(), Path.of(file).normalize().toString());
+        host.machine().createDirectories(standIn.resolveSibling(""));
+        AtomicFile.replace(standIn, new byte[0]);
+        return standIn.toString();
+    }
+
+    /** Checks etcd's new settings with the help in its program. etcd ignores a variable that it does not know. */
+    void requireAcceptedBy(Path etcd) throws IOException, Misuse {
+        Map<String, String> all = variablesIn(Layout.ETCD_SETTINGS);
+        all.values().removeIf(String::isEmpty);
+        Map<String, String> changed = new TreeMap<>(all);
+        changed.keySet().retainAll(options.etcdSettings().keySet());
+        new PresentSettings(host).in(Layout.ETCD_SETTINGS).forEach(changed::remove);
+        if (changed.isEmpty() || !Files.isRegularFile(etcd)) {
+            return;
+        }
+        try (Stream<String> lines = Files.lines(etcd, StandardCharsets.ISO_8859_1)) {
+            EtcdHelp help = EtcdHelp.of(lines.filter(line -> line.startsWith("  --")));
+            Optional<String> why = help.names().isEmpty() ? Optional.empty() : help.whyRefused(changed.keySet(), all);
+            if (why.isPresent()) {
+                throw refusal(why.get());
+            }
+        }
+    }
+
+    private static Misuse refusal(String why) {
+        return new Misuse("nothing was changed, because this node could not start with these settings: " + why);
+    }
+}
