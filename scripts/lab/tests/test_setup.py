@@ -141,6 +141,7 @@ class ProxyTest(NodeTest):
         self.addCleanup(proxy.shutdown)
         self.url = f"http://127.0.0.1:{proxy.server_port}"
         self.root.stub("curl", 'exec /usr/bin/curl "$@" --retry 0')
+        self.root.stub("setpriv", 'LD_PRELOAD= exec /usr/bin/setpriv "$@"')  # libfaketime cannot change its user
 
     def call(self, command: str, code: int = 0) -> str:
         variables = aws_cli_settings("https://aws.invalid") | {"AWS_REGION": "us-east-1"}

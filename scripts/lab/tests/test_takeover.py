@@ -1,12 +1,138 @@
 """Runs docs/take-over.md on machines on which an operator has started etcd, without etcd-aws."""
 
+import os
+import re
+import signal
 import unittest
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
-from emulators.cluster import GROUP, Cluster
+from emulators.cluster import GROUP, Cluster, await_state, unit_property
+from emulators.foreign_clusters import (
+    DebianCluster,
+    ForeignCluster,
+    HandMadeCluster,
+    KubesprayCluster,
+)
+from nodes import AWS_URL, Machine
 from runbooks import block
+from support import PATIENCE_SECONDS, run, wait_until
+
+TAKE_OVER = f"{block('In place', '--take-over').strip()} --set AWS_ENDPOINT_URL={AWS_URL} --set ETCD_AWS_RECONCILE_INTERVAL=5s"
+BY_HAND = "etcd-aws setup --no-start && systemctl stop etcd && chown -R etcd:etcd /var/lib/etcd && systemctl start etcd etcd-aws"
+
+
+def take_over(node: Machine, code: int = 0) -> str:
+    return run(*node.command("sh", "-c", TAKE_OVER), code=code, timeout=600)
+
+
+def line_for_new_instances(said: str) -> str:
+    (line,) = re.findall(r"(?m)^  (etcd-aws setup .*)", said)
+    return str(line)
+
+
+def relied_on(cluster: Cluster) -> tuple[Any, ...]:
+    """The cluster's id, its members with their names and URLs, and the addresses on which they listen."""
+    sockets = [sorted(line.split()[3] for line in node.run("ss", "-Hltnp").splitlines() if '"etcd"' in line) for node in cluster.nodes]
+    assert all(sockets), sockets
+    return cluster.id(), cluster.etcdctl(cluster.nodes[0], "member", "list")["members"], sockets
+
+
+def cut_power_at(step: str, node: Machine) -> None:
+    """Begins a takeover, and boots the machine again as soon as the takeover names this step."""
+    with node.start("sh", "-c", TAKE_OVER) as process:
+        said = ""
+        for line in process.stdout or ():
+            said += line
+            if step in line:
+                os.kill(int(node.init()), signal.SIGKILL)
+    assert step in said, said
+    node.process.wait(PATIENCE_SECONDS)
+    node.boot()
 
 
 class TakeoverTest(unittest.TestCase):
+    def assert_taken_over(self, cluster: ForeignCluster, before: tuple[Any, ...]) -> None:
+        self.assertEqual(before, relied_on(cluster))
+        self.assertEqual(cluster.id(), cluster.tag())
+        for node in cluster.nodes:
+            await_state(node, "etcd-aws", "active")
+            self.assert_quota_is_kept(node)
+            self.assertEqual(1, node.run("ls", "/var/lib/etcd-aws").count("before-take-over-"))
+
+    def assert_quota_is_kept(self, node: Machine) -> None:
+        self.assertIn("ETCD_QUOTA_BACKEND_BYTES=3000000000", node.run("cat", f"/proc/{unit_property(node, 'etcd', 'MainPID')}/environ"))
+
+    def replace_last_instance(self, cluster: ForeignCluster) -> Machine:
+        cluster.lose(cluster.nodes[-1])
+        (new,) = cluster.boot(cluster.cloud.aws.launch())
+        cluster.nodes.append(new)
+        cluster.provide(new, "etcd1")
+        return new
+
+    def join(self, cluster: ForeignCluster, new: Machine, said: str) -> None:
+        new.run("sh", "-c", line_for_new_instances(said))
+        cluster.await_service()
+        wait_until(lambda: set(cluster.members(new)) == {"etcd1", "etcd2", new.instance}, "the new member has replaced etcd3")
+        self.assert_quota_is_kept(new)
+
+    def test_debiansPackageIsTakenOverAfterAFailedAttemptHasGoneBack(self) -> None:
+        with DebianCluster() as cluster, cluster.writing():
+            before, first = relied_on(cluster), cluster.nodes[0]
+            plan = first.run("sh", "-c", f"{TAKE_OVER} --dry-run")
+            self.assertIn("ETCD_MAX_TXN_OPS=500 (from the flag --max-txn-ops)", plan)
+            self.assertEqual("", first.run("find", "/etc", "-path", "*etcd-aws*", "-type", "f"))
+            no_java = "/etc/systemd/system/etcd.service.d/hardening.conf"
+            first.write("[Service]\nInaccessiblePaths=/opt\n", no_java)
+            self.assertIn("The old etcd.service runs with its data", take_over(first, code=1))
+            self.assertEqual((before, ""), (relied_on(cluster), first.run("find", "/etc", "-path", "*etcd-aws*", "-type", "f")))
+            first.run("rm", no_java)
+            for node in cluster.nodes:
+                take_over(node)
+            self.assert_taken_over(cluster, before)
+            new = self.replace_last_instance(cluster)
+            new.run("systemctl", "stop", "etcd")
+            self.assertIn("has its data in /var/lib/etcd/default", new.try_run("sh", "-c", line_for_new_instances(plan)))
+            new.run("mv", "/var/lib/etcd/default/member", "/var/lib/etcd/default/unused")
+            self.join(cluster, new, plan)
+            first.run("sh", "-ec", block("Go back", "systemctl"))
+            cluster.await_service()
+            self.assertEqual("", unit_property(first, "etcd", "ExecStartPre"))
+
+    def test_tlsInTheStyleOfKubesprayIsTakenOverOnAllNodesAtOnce(self) -> None:
+        with KubesprayCluster() as cluster, cluster.writing():
+            before, (first, second, _) = relied_on(cluster), cluster.nodes
+            self.assertIn("ETCD_AWS_ETCD_PEER_SCHEME=https", first.try_run("etcd-aws", "setup", "--no-start"))
+            key = f"{cluster.ssl}/member-etcd1-key.pem"
+            first.run("chown", "root", key)
+            self.assertIn(f"the user etcd cannot read {key}", take_over(first, code=1))
+            first.run("chown", "etcd", key)
+            with ThreadPoolExecutor() as at_once:
+                said = list(at_once.map(take_over, cluster.nodes))
+            self.assert_taken_over(cluster, before)
+            self.assertIn("member-etcd1.pem: a certificate for its own address", said[0])
+            self.join(cluster, self.replace_last_instance(cluster), said[0])
+            second.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member; systemctl --no-block start etcd")
+            cluster.await_service()
+            self.assertIn(second.instance, cluster.members(second))
+
+    def test_aConfigurationFileIsTakenOverDespitePowerFailures(self) -> None:
+        with HandMadeCluster() as cluster, cluster.writing():
+            before, (first, second, third) = relied_on(cluster), cluster.nodes
+            said = take_over(first)
+            self.assertIn("leave out the variable ETCD_DATA_DIR: this etcd ignores it", said)
+            for node, step in ((second, "setup: save a snapshot"), (third, "setup: start etcd with the new settings")):
+                cut_power_at(step, node)
+                cluster.await_service()
+                self.assertIn("continuing a takeover", take_over(node))
+                self.assertEqual("inactive", unit_property(node, "etcd3", "ActiveState"))
+            self.assert_taken_over(cluster, before)
+            self.join(cluster, self.replace_last_instance(cluster), said)
+
+
+class ByHandTest(unittest.TestCase):
+    """The commands that earlier manuals gave for a takeover."""
+
     def test_aClusterKeepsItsMembersAndDataWhenEtcdAwsIsInstalled(self) -> None:
         with Cluster() as cluster:
             nodes = cluster.nodes
@@ -22,11 +148,11 @@ class TakeoverTest(unittest.TestCase):
             cluster.etcdctl(nodes[0], "put", "from", "before")
             before, cluster_id = set(cluster.members(nodes[1]).values()), cluster.id()
             cluster.cloud.aws_cli(block("Set the tag", "create-or-update-tags").replace("GROUP", GROUP).replace("Value=ID", f"Value={cluster_id}"))
-            install, move = block("In place", "setup"), block("In place", "OLD_DIRECTORY")
+            install, move = BY_HAND, "systemctl stop etcd; mkdir -p /var/lib/etcd; mv /data/etcd/member /var/lib/etcd/"
             for number, node in enumerate(nodes):
                 if number == 0:
                     self.assertIn("has its data in /data/etcd", node.try_run("sh", "-c", install))
-                    node.run("sh", "-ec", move.replace("OLD_DIRECTORY", "/data/etcd"))
+                    node.run("sh", "-ec", move)
                 node.run("sh", "-ec", install)
                 cluster.await_service()
             cluster.await_healthy()

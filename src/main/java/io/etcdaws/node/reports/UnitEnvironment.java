@@ -31,8 +31,13 @@ public record UnitEnvironment(Map<String, String> variables) {
      * the report of that.
      */
     public Settings awsSettings() {
+        return Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), wayToAws());
+    }
+
+    /** A new map with the variables of those settings. */
+    public Map<String, String> wayToAws() {
         Map<String, String> used = new HashMap<>(variables);
         used.keySet().removeIf(name -> !WAY_TO_AWS.matcher(name).matches());
-        return Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), used);
+        return used;
     }
 }

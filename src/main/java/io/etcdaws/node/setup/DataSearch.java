@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.MemberData;
@@ -54,7 +55,7 @@ record DataSearch(Host host) {
             throw Host.failure(
                     "the etcd on this machine has its data in " + other.get()
                             + ". With these settings, it would start empty in " + directory + "; nothing was changed",
-                    Fix.of("to keep that member, use --take-over while etcd runs")
+                    Fix.of("to keep that member, take it over while etcd runs", OwnCommand.TAKE_OVER)
                             .then("if nobody needs the data, stop etcd, and rename the directory member in "
                                     + other.get()));
         }

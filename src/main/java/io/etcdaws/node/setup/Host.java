@@ -1,20 +1,26 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Session;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -37,6 +43,9 @@ public record Host(
         /** What this node's etcd answers at {@code /version}. */
         String etcdVersions(Tls tls) throws IOException;
 
+        /** The group and its members, as etcd-aws sees them with the variables of its settings file. */
+        Cluster cluster(Map<String, String> settings) throws IOException;
+
         String instanceId();
 
         String region();
@@ -45,6 +54,22 @@ public record Host(
         Optional<String> signal(String stack, String resource, boolean success);
 
         void log(String group, String stream, String line);
+    }
+
+    /** The cluster that is taken over. */
+    public interface Cluster {
+        Survey survey();
+
+        /** Asks both ports, and needs no AWS. */
+        PeerState probe(Address address);
+
+        void tag(String group, ClusterTag tag);
+
+        /** Tries once to take the membership lock, which expires by itself. Returns its other holder, if it has one. */
+        Optional<String> lock(Duration time) throws IOException;
+
+        /** Releases the lock, if this node has it and can do so. */
+        void unlock();
     }
 
     /** The certificates of this node. */

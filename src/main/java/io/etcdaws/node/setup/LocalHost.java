@@ -14,6 +14,7 @@ import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.CloudFormation;
 import io.etcdaws.platform.aws.CloudWatchLogs;
 import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -85,6 +86,16 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     @Override
     public String etcdVersions(Tls tls) throws IOException {
         return LocalEtcd.versions(machine, LocalEtcd.ENDPOINT, tls.isOn());
+    }
+
+    @Override
+    public Host.Cluster cluster(Map<String, String> variables) throws IOException {
+        Map<String, String> all = new UnitEnvironment(downloads.environment()).wayToAws();
+        all.putAll(variables);
+        all.remove("ETCD_AWS_JAVA_HOME");
+        Settings settings = Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), all);
+        Logging.applyForCommand(settings.log());
+        return new LiveCluster(session, settings);
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Runs other commands of etcd-aws through the launcher, which gives them the node's settings and etcd's user. */
 record OwnCommands(Host host, SetupOptions options) {
-    private static final String PREFIX = "before-upgrade-";
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -36,17 +36,22 @@ record OwnCommands(Host host, SetupOptions options) {
 
     /** To the snapshot location, or else to the data directory. */
     Result saveSnapshot(String... more) throws IOException {
+        return saveSnapshotIn(Layout.DATA, "before-upgrade-", more);
+    }
+
+    /** To the snapshot location, or else in place of the earlier files with this prefix. */
+    Result saveSnapshotIn(String directory, String prefix, String... more) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "save"));
         arguments.addAll(List.of(more));
         if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isPresent()) {
             return run(arguments);
         }
         List<Path> older;
-        try (Stream<Path> files = Files.list(host.path(Layout.DATA))) {
-            older = files.filter(file -> String.valueOf(file.getFileName()).matches(PREFIX + ".*\\.db"))
+        try (Stream<Path> files = Files.list(host.path(directory))) {
+            older = files.filter(file -> String.valueOf(file.getFileName()).matches(prefix + ".*\\.db"))
                     .toList();
         }
-        String file = Layout.DATA + "/" + PREFIX + TIME.format(host.clock().instant()) + ".db";
+        String file = directory + "/" + prefix + TIME.format(host.clock().instant()) + ".db";
         arguments.add(file);
         Result result = run(arguments);
         // Keeps the previous snapshot unless a new one was saved.

@@ -6,6 +6,7 @@ import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Restart;
 import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -30,7 +31,7 @@ record RunningEtcd(Host host, long process) {
     }
 
     /** etcd's user chooses what the process runs, so that is only compared, and never copied or run. */
-    private boolean runs(Path program) throws IOException {
+    boolean runs(Path program) throws IOException {
         try {
             return Files.mismatch(host.path("/proc/" + process + "/exe"), program) < 0;
         } catch (NoSuchFileException | AccessDeniedException e) {
@@ -109,7 +110,7 @@ record RunningEtcd(Host host, long process) {
                 : Optional.of(Files.getLastModifiedTime(host.path(Layout.ETCD_SETTINGS))
                         .toInstant());
         Restart restart = Restart.of(
-                Optional.of(new Restart.Running(runs(next), host.systemd().etcdStarted(), written)));
+                Optional.of(new Restart.Running(runs(next), host.systemd().started(Units.ETCD), written)));
         if (restart == Restart.FOR_VERSION) {
             if (newEtcd.isEmpty()) {
                 EtcdUser.of(host.machine()).requireNoAccess(installedPath(host));

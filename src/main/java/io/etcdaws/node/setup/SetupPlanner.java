@@ -1,5 +1,7 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Forwarder;
@@ -10,6 +12,7 @@ import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
 import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
 import io.etcdaws.platform.CommandFailed;
@@ -23,13 +26,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Makes all checks of {@code setup}, and its plan. Writes only to the host's private directory. */
-public record SetupPlanner(Host host, SetupOptions options) {
+public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
     private static final String PACKAGED_UNITS = Layout.PROGRAM + "/systemd";
     private static final String EC2_TIME = "169.254.169.123";
 
     /** What root runs, and the directories that get other files than settings and units. */
     private static final List<String> USED =
             List.of(Layout.LAUNCHER, Layout.BINARIES, Layout.PKI, FirstRelease.REPLACED, "/etc/sysconfig");
+
+    public SetupPlanner(Host host, SetupOptions options) {
+        this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)));
+    }
 
     void checkUsage() throws IOException, CommandFailed, Misuse {
         refuse(Mistakes.first(options));
@@ -42,6 +49,11 @@ public record SetupPlanner(Host host, SetupOptions options) {
     public Tls check() throws IOException, CommandFailed, Misuse {
         checkUsage();
 
+        if (UnfinishedTakeOver.read(host).isPresent()) {
+            throw Host.failure(
+                    "a takeover was interrupted; nothing was changed",
+                    Fix.of("repeat it with the same options", OwnCommand.TAKE_OVER));
+        }
         Tls tls = Tls.OFF;
         if (options.tlsAuthority().isPresent()) {
             tls = host.certificates().checkAuthority(options.tlsAuthority().get(), options.tlsNames(), host::say);
@@ -78,7 +90,11 @@ public record SetupPlanner(Host host, SetupOptions options) {
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         Units units = Units.of(
-                options, tls, proxy.forwarder(), hasEtcd, host.systemd().isEnabled(Units.ONCE));
+                options,
+                tls,
+                proxy.forwarder(),
+                hasEtcd && !takenOver,
+                host.systemd().isEnabled(Units.ONCE));
         List<File> files = files(tls, proxy.forwarder(), units);
         requireOnlyRootWrites(files, units);
         Restart restart = Restart.NONE;
@@ -137,7 +153,10 @@ public record SetupPlanner(Host host, SetupOptions options) {
         }
         for (String unit : units.copied()) {
             String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));
-            files.add(file(Layout.UNITS + "/" + unit, content, Access.PUBLIC));
+            files.add(
+                    takenOver && unit.equals(Units.DROP_IN)
+                            ? file(TakenOverUnit.SWITCH, TakenOverUnit.dropIn(content, options), Access.PUBLIC)
+                            : file(Layout.UNITS + "/" + unit, content, Access.PUBLIC));
         }
         return files;
     }

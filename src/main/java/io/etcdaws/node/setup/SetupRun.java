@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 
@@ -90,31 +91,36 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         Installer installer = new Installer(host, plan);
         try (ExitDelay delay = ExitDelay.open();
                 WayBack back = new WayBack(host, lasting)) {
-            try {
-                for (NodeChange change : installer.changes()) {
-                    if (Threads.isCancelled()) {
-                        throw Threads.cancelled();
-                    }
-                    change.lines().forEach(host::say);
-                    change.work().apply(back);
+            make(installer.changes(), back, delay, () -> back.take(installer.changed()));
+            return installer.changed();
+        }
+    }
+
+    /** The undoing says in which state it leaves the node. */
+    void make(List<NodeChange> changes, WayBack back, ExitDelay delay, Supplier<Problem> undoing)
+            throws IOException, CommandFailed {
+        try {
+            for (NodeChange change : changes) {
+                if (Threads.isCancelled()) {
+                    throw Threads.cancelled();
                 }
-                return installer.changed();
-            } catch (IOException | CommandFailed | RuntimeException e) {
-                boolean interrupted = delay.stopInterrupts();
-                Problem cause =
-                        interrupted ? Problem.of("interrupted") : reworded(problemOf(e), SetupRun::aboutOneStep);
-                Problem state = back.take(installer.changed());
-                Problem outcome = cause.and(state.text()).then(state.fix());
-                if (delay.isSignalled()) {
-                    host.say(outcome.toString()); // This process may end before a failure is printed.
-                    throw Host.failure("interrupted");
-                }
-                if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsFailure)) {
-                    host.say(outcome.toString());
-                    throw e;
-                }
-                throw Host.failure(outcome);
+                change.lines().forEach(host::say);
+                change.work().apply(back);
             }
+        } catch (IOException | CommandFailed | RuntimeException e) {
+            boolean interrupted = delay.stopInterrupts();
+            Problem cause = interrupted ? Problem.of("interrupted") : reworded(problemOf(e), SetupRun::aboutOneStep);
+            Problem state = undoing.get();
+            Problem outcome = cause.and(state.text()).then(state.fix());
+            if (delay.isSignalled()) {
+                host.say(outcome.toString()); // This process may end before a failure is printed.
+                throw Host.failure("interrupted");
+            }
+            if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsFailure)) {
+                host.say(outcome.toString());
+                throw e;
+            }
+            throw Host.failure(outcome);
         }
     }
 

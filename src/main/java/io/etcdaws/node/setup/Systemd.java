@@ -90,17 +90,17 @@ record Systemd(Programs programs) {
 
     /** 0 if etcd does not run. */
     long etcdProcess() throws IOException {
-        String process = ofEtcd("MainPID");
+        String process = property("MainPID", Units.ETCD);
         return process.matches("[0-9]{1,18}") ? Long.parseLong(process) : 0;
     }
 
     /** date knows the abbreviation of this machine's time zone, and Java may not. */
-    Instant etcdStarted() throws IOException {
+    Instant started(String unit) throws IOException {
         return Instant.ofEpochSecond(
-                Long.parseLong(programs.require("date", "-d", ofEtcd("ExecMainStartTimestamp"), "+%s")));
+                Long.parseLong(programs.require("date", "-d", property("ExecMainStartTimestamp", unit), "+%s")));
     }
 
-    private String ofEtcd(String property) throws IOException {
-        return programs.require("systemctl", "show", "-P", property, Units.ETCD);
+    String property(String name, String unit) throws IOException {
+        return programs.require("systemctl", "show", "-P", name, unit);
     }
 }

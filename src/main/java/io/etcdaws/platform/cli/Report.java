@@ -55,7 +55,7 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
         return new Report(text + "warning: " + warning + "\n", marked, exitCode, problem);
     }
 
-    Report ofDryRun() {
+    public Report ofDryRun() {
         JsonObject marked = json.getAsJsonObject().deepCopy();
         marked.addProperty("dryRun", true);
         return new Report(text + "nothing was changed\n", marked, exitCode, problem);

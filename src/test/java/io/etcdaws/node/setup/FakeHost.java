@@ -38,6 +38,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public final Machine machine;
     public Tls authority = Tls.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
+    public Optional<Host.Cluster> cluster = Optional.empty();
 
     /** Comes between setup and each program. */
     public UnaryOperator<Answer> fault = answer -> answer;
@@ -175,6 +176,11 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     @Override
     public String etcdVersions(Tls tls) {
         return etcdVersions;
+    }
+
+    @Override
+    public Host.Cluster cluster(Map<String, String> settings) {
+        return cluster.orElseThrow();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.etcdaws.node.rules.setup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds what is wrong with the options of {@code setup}. */
 public final class Mistakes {
@@ -25,6 +26,9 @@ public final class Mistakes {
         mistakes.found.addAll(options.malformed());
         mistakes.checkGeneral(options);
         mistakes.checkTls(options);
+        if (options.takesOver()) {
+            mistakes.checkTakeOver(options);
+        }
         return mistakes.found.stream().findFirst();
     }
 
@@ -61,6 +65,21 @@ public final class Mistakes {
                                 + value));
         options.value("--signal")
                 .ifPresent(signal -> require(signal.contains("/"), "--signal must be STACK/RESOURCE, not " + signal));
+    }
+
+    private void checkTakeOver(SetupOptions options) {
+        String keeps = "--take-over keeps etcd as it is, so it cannot be used with ";
+        Stream.of("--etcd", "--tls-authority", "--tls-client", "--restart-etcd")
+                .forEach(name -> require(options.value(name).isEmpty(), keeps + name));
+        require(options.etcdSettings().isEmpty(), keeps + "--etcd-set");
+        require(options.dataDevice().isEmpty(), keeps + "--data-device");
+        require(!options.isProxy(), keeps + "--role proxy");
+        require(options.starts(), keeps + "--no-start");
+        options.settings()
+                .keySet()
+                .forEach(name -> require(
+                        !name.matches(".*(_(DATA|WAL)_DIR|_PEERS_FILE_(PATH|FORMAT|EXTENDED)|PROXY_(ASG|GROUP))"),
+                        keeps + "--set " + name));
     }
 
     private void checkTls(SetupOptions options) {

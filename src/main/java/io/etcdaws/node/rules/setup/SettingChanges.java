@@ -84,7 +84,14 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     }
 
     private static String shown(String name, Map<String, String> settings) {
-        String value = settings.getOrDefault(name, "");
+        return shown(name, settings.getOrDefault(name, ""));
+    }
+
+    /** The value without its secrets. The name of a file is none, and etcd's option for tokens only names files. */
+    public static String shown(String name, String value) {
+        if (name.matches(".*_FILE|ETCD_AUTH_TOKEN")) {
+            return value;
+        }
         boolean secret =
                 name.matches("(?i).*(PASS|SECRET|USER|OPTS|OPTIONS|ON_CHANGE).*|.*(TOKEN|KEY)") || value.contains("@");
         return secret ? "***" : Passwords.hidden(value);

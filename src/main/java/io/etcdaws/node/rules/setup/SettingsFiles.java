@@ -50,6 +50,13 @@ public final class SettingsFiles {
                 .collect(Collectors.joining("", DROP_IN_HEADER, ""));
     }
 
+    /** The content of a file with these variables. */
+    public static String withVariables(Map<String, String> variables) {
+        EnvironmentLines lines = new EnvironmentLines();
+        variables.forEach(lines::set);
+        return lines.text();
+    }
+
     private static String writable(String directory) {
         return "[Service]\nReadWritePaths=" + quoted("-" + directory) + "\n";
     }

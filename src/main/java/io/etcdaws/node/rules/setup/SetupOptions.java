@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * possible, so that the failure can be reported where they say.
  */
 public final class SetupOptions {
+    public static final String TAKE_OVER = "--take-over";
+
     /** In the order of the stored file. */
     private static final List<String> STORED_VALUES = List.of(
             "--role",
@@ -57,7 +59,7 @@ public final class SetupOptions {
         this.splitter = splitter;
         for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
             String name = rest.next();
-            if (STORED_FLAGS.contains(name) || name.equals("--no-start")) {
+            if (STORED_FLAGS.contains(name) || name.equals("--no-start") || name.equals(TAKE_OVER)) {
                 flags.add(name);
             } else if (!STORED_VALUES.contains(name) && !OTHER_VALUES.contains(name)) {
                 unknown.add(name);
@@ -273,6 +275,10 @@ public final class SetupOptions {
 
     public boolean wantsMetrics() {
         return flags.contains("--metrics");
+    }
+
+    public boolean takesOver() {
+        return flags.contains(TAKE_OVER);
     }
 
     public boolean starts() {

@@ -14,6 +14,7 @@ import java.util.Optional;
  */
 public record Units(List<String> copied, List<String> enabled, List<String> disabled) {
     public static final String ETCD = "etcd.service";
+    public static final String DROP_IN = "etcd.service.d/etcd-aws.conf";
     public static final String PERIODIC = "etcd-aws.service";
     public static final String HAPROXY = "etcd-aws-proxy.service";
 
@@ -29,7 +30,7 @@ public record Units(List<String> copied, List<String> enabled, List<String> disa
         (options.role() == NodeRole.ONCE ? disabled : enabled).add(PERIODIC);
         if (!options.isProxy()) {
             addIf(etcdIsFromRelease, copied, ETCD);
-            copied.add("etcd.service.d/etcd-aws.conf");
+            copied.add(DROP_IN);
             addIf(tls.restrictsClients(), copied, "etcd.service.d/etcd-aws-restrict.conf");
             enabled.add(ETCD);
         }

@@ -19,6 +19,10 @@ public final class SetupArguments {
             flag(
                     "--again",
                     "Repeat the options of the last run (/etc/etcd-aws/setup.options). Later options override them."),
+            flag(
+                    "--take-over",
+                    "Take over the etcd that runs on this machine, with its name, URLs, data and settings. Checks the cluster, tags the group,"
+                            + " saves a snapshot, and restarts etcd once. If the member does not come back, its old unit runs again."),
             text(
                     "--role",
                     "ROLE",

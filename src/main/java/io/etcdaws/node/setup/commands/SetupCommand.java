@@ -1,10 +1,12 @@
 package io.etcdaws.node.setup.commands;
 
 import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.setup.Host;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
+import io.etcdaws.node.setup.TakeOver;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Misuse;
@@ -27,17 +29,25 @@ public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Pla
         return Usage.of("setup", "Configure and start etcd and etcd-aws on this machine.")
                 .withDetails(
                         "Run it as root. You can run it again: it only changes what is different, and only restarts a running etcd"
-                                + " with --restart-etcd. A run that fails or is interrupted undoes its changes, unless etcd may have used them.",
+                                + " with --restart-etcd or --take-over. A run that fails or is interrupted undoes its changes, unless etcd may have used them.",
                         "A SOURCE is a file, an https:// URL or s3://BUCKET/KEY.",
                         "Exit codes: 0 success, 1 failure, 2 wrong usage.")
                 .withOptions(SetupArguments.ALL.toArray(Option<?>[]::new))
                 .ignoring(SetupArguments.REFUSED.toArray(Option<?>[]::new))
                 .withExample("setup --etcd 3.6.17", "Install etcd, and make this machine a member.")
+                .withExample("setup --take-over --dry-run", "Show how the etcd on this machine would be taken over.")
                 .withExample("setup --again --metrics --dry-run", "Show what one more option would change.");
     }
 
     @Override
     public Report run(Session session) throws Exception {
+        List<List<String>> given = SetupArguments.in(session.invocation());
+        if (given.contains(List.of(SetupOptions.TAKE_OVER))) {
+            TakeOver takeOver = TakeOver.start(given, session, hosts);
+            return session.invocation().has(Options.DRY_RUN)
+                    ? takeOver.describe().ofDryRun()
+                    : takeOver.apply();
+        }
         if (session.invocation().has(Options.DRY_RUN)) {
             return Change.super.run(session);
         }

@@ -97,6 +97,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return ask(LONGEST_CALL, conversation -> peerPort(conversation, of).revision());
     }
 
+    /** The cluster that a member reports at its peer port. A probe asks there only if the client port fails. */
+    public CompletionStage<ClusterId> clusterAtPeerPort(Endpoint of, Duration deadline) {
+        return ask(deadline, it -> peerPort(it, of).readClusterInfo()).thenApply(PeerPort.ClusterInfo::cluster);
+    }
+
     /** Leaves time to report what is known. */
     private static Duration withMargin(Duration deadline) {
         Duration tenth = deadline.dividedBy(10);

@@ -1,0 +1,186 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.platform.CommandFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** An etcd that runs on this machine without etcd-aws, and the unit that runs it. Changes nothing. */
+record ForeignEtcd(Host host, long process, String unit) {
+    static final Fix OTHER_WAY =
+            Fix.of("move the data to a new cluster instead: see \"With new machines\" in docs/take-over.md");
+
+    private static final Pattern UNIT = Pattern.compile("(?m)/system\\.slice/(?:.*/)?([^/\n]+\\.service)$");
+    private static final List<String> OTHER_COMMANDS =
+            List.of("ExecCondition", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost");
+
+    /** Fails unless a unit runs it, because there would be no way back. */
+    static ForeignEtcd find(Host host) throws IOException, CommandFailed {
+        List<Long> found;
+        try (Stream<Path> all = Files.list(host.path("/proc"))) {
+            found = all.map(it -> String.valueOf(it.getFileName()))
+                    .filter(name -> name.matches("\\d+"))
+                    .map(Long::valueOf)
+                    .filter(it -> new RunningEtcd(host, it).dataDirectory().isPresent())
+                    .sorted()
+                    .toList();
+        }
+        if (found.isEmpty()) {
+            throw Host.failure(
+                    "no member of etcd runs on this machine, so its settings are unknown; nothing was changed",
+                    Fix.of("start etcd, and run this again"));
+        }
+        long main = host.systemd().etcdProcess();
+        long process = found.contains(main) ? main : found.get(0);
+        String groups = Files.readString(host.path("/proc/" + process + "/cgroup"));
+        if (!Files.isSameFile(
+                host.path("/proc/" + process + "/root"), host.machine().root())) {
+            throw Host.failure(
+                    "etcd runs in "
+                            + (groups.contains("kubepods")
+                                    ? "a pod of Kubernetes, such as a static pod"
+                                    : "a container")
+                            + ", which cannot be taken over in place; nothing was changed",
+                    OTHER_WAY);
+        }
+        if (found.size() > 1 && process != main) {
+            throw Host.failure(
+                    "the processes " + found + " use data of etcd, and none of them is that of " + Units.ETCD
+                            + "; nothing was changed",
+                    OTHER_WAY);
+        }
+        Optional<ForeignEtcd> etcd =
+                UNIT.matcher(groups).results().findFirst().map(it -> new ForeignEtcd(host, process, it.group(1)));
+        if (etcd.isEmpty() || !etcd.get().isAllOfItsUnit()) {
+            throw Host.failure(
+                    "etcd (process " + process
+                            + ") has no unit of its own, so it could not be started the old way again; nothing was changed",
+                    Fix.of("run it with a unit of systemd").then(OTHER_WAY.after("or ")));
+        }
+        return etcd.get();
+    }
+
+    /** A shell may stand in between, but no program that also runs others, or has etcd built in. */
+    private boolean isAllOfItsUnit() throws IOException {
+        String main = host.systemd().property("MainPID", unit);
+        return program().matches(".*/etcd[^/]*")
+                && (main.equals(Long.toString(process))
+                        || (main.equals(status("PPid"))
+                                && Files.readSymbolicLink(host.path("/proc/" + main + "/exe"))
+                                        .toString()
+                                        .matches(".*/(ba|da)?sh")));
+    }
+
+    RunningEtcd running() {
+        return new RunningEtcd(host, process);
+    }
+
+    String program() throws IOException {
+        return targetOf("exe").replace(" (deleted)", "");
+    }
+
+    String workingDirectory() throws IOException {
+        return targetOf("cwd");
+    }
+
+    List<String> arguments() throws IOException {
+        return wordsOf("cmdline").skip(1).toList();
+    }
+
+    Map<String, String> environment() throws IOException {
+        return wordsOf("environ")
+                .map(it -> it.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, second) -> first));
+    }
+
+    boolean isRoot() throws IOException {
+        return status("Uid").equals("0");
+    }
+
+    /** By path, the links with which systemd and etcd-aws find the program and its tools. */
+    Map<String, String> links() throws IOException {
+        Map<String, String> links = new TreeMap<>();
+        for (String name : List.of("etcd", "etcdctl", "etcdutl")) {
+            String file = name.equals("etcd")
+                    ? program()
+                    : Path.of(program()).resolveSibling(name).toString();
+            String link = Layout.BINARIES + "/" + name;
+            if (!file.equals("/usr/bin/" + name)
+                    && Files.exists(host.path(file))
+                    && !Files.exists(host.path(link), LinkOption.NOFOLLOW_LINKS)) {
+                links.put(link, file);
+            }
+        }
+        return links;
+    }
+
+    /** What cannot be kept of its program, its user and its unit. */
+    List<String> obstacles() throws IOException {
+        List<String> found = new ArrayList<>();
+        String next = links().getOrDefault(Layout.ETCD, RunningEtcd.installedPath(host));
+        if (!running().runs(host.path(next))) {
+            found.add(
+                    next
+                            + " would run, but it differs from the etcd that runs now. Restart etcd with that program, or put the old one there");
+        }
+        if (!isRoot() && !status("Uid").equals(EtcdUser.of(host.machine()).user())) {
+            found.add("etcd runs as the user " + status("Uid")
+                    + ", who would lose access to the data. Run it as etcd or root");
+        }
+        for (String command : OTHER_COMMANDS) {
+            if (!host.systemd().property(command, unit).isEmpty()) {
+                found.add(unit + " has " + command
+                        + "=, which may change the members or need root. Remove that line, and reload systemd");
+            }
+        }
+        for (String relation : List.of("RequiredBy", "BoundBy", "ConsistsOf")) {
+            String others = host.systemd().property(relation, unit);
+            if (!others.isEmpty()) {
+                found.add(others + " would stop with " + unit + ". Use Wants= for that dependency, and reload systemd");
+            }
+        }
+        if (!unit.equals(Units.ETCD)
+                && !host.systemd().property("FragmentPath", Units.ETCD).isEmpty()) {
+            found.add(Units.ETCD + " must take the place of " + unit
+                    + ", but there is another unit with that name. Remove it");
+        }
+        return found;
+    }
+
+    private String status(String field) throws IOException {
+        return Pattern.compile("(?m)^" + field + ":\\s*(\\d+)")
+                .matcher(Files.readString(file("status")))
+                .results()
+                .findFirst()
+                .map(it -> it.group(1))
+                .orElse("");
+    }
+
+    private Stream<String> wordsOf(String name) throws IOException {
+        return Stream.of(new String(Files.readAllBytes(file(name)), StandardCharsets.UTF_8)
+                .replaceFirst("\0\\z", "")
+                .split("\0", -1));
+    }
+
+    private String targetOf(String link) throws IOException {
+        return "/" + host.machine().root().relativize(Files.readSymbolicLink(file(link)));
+    }
+
+    private Path file(String name) {
+        return host.path("/proc/" + process + "/" + name);
+    }
+}

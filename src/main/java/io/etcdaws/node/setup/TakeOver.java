@@ -1,0 +1,191 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.takeover.Derivation;
+import io.etcdaws.node.rules.takeover.NewInstance;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.ExitDelay;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One run of {@code setup --take-over}: it switches etcd's unit, and then does what every run of {@code setup} does.
+ *
+ * @param given the other options
+ */
+public record TakeOver(SetupRun run, List<String> given) {
+    private static final Duration UNTIL_OLD_UNIT_SERVES = Duration.ofMinutes(2);
+
+    private record Shown(List<Derivation.Setting> settings, List<String> steps, NewInstance newInstance) {}
+
+    /** Each entry is an option with its value, if it has one. */
+    public static TakeOver start(List<List<String>> options, Session session, Host.Opener opener)
+            throws IOException, CommandFailed, Misuse {
+        if (options.contains(List.of(GivenOptions.AGAIN))) {
+            throw new Misuse("--take-over reads the options from etcd, so it cannot be used with --again");
+        }
+        return new TakeOver(
+                SetupRun.start(options, session, opener),
+                options.stream()
+                        .filter(it -> !it.equals(List.of(SetupOptions.TAKE_OVER)))
+                        .flatMap(List::stream)
+                        .toList());
+    }
+
+    /** What would be done. */
+    public Report describe() throws CommandFailed, Misuse {
+        return run.attempt(() -> {
+            new SetupPlanner(host(), run.options()).checkUsage();
+            if (UnfinishedTakeOver.read(host()).isPresent()) {
+                String step = "continue a takeover that was interrupted";
+                return Report.of("would " + step, Map.of("steps", List.of(step)));
+            }
+            if (isSwitched()) {
+                SetupOptions options = storedOptions();
+                Report rest = new SetupPlanner(host(), options).plan(true).describe(host());
+                return report(rest.text().lines().toList(), new Shown(List.of(), List.of(), newInstance(options)));
+            }
+            return describe(TakeOverPlan.make(host(), given));
+        });
+    }
+
+    private Report describe(TakeOverPlan plan) throws IOException {
+        List<NodeChange> own = new TakeOverSteps(host(), plan, new UnitSwitch(host(), plan.toRecord())).changes();
+        List<String> steps = Stream.concat(own.stream(), new Installer(host(), plan.setup()).changes().stream())
+                .flatMap(change -> change.lines().stream())
+                .distinct()
+                .toList();
+        List<String> lines = new ArrayList<>(plan.findings());
+        steps.forEach(step -> lines.add("would " + step));
+        return report(
+                lines,
+                new Shown(
+                        plan.shownSettings(),
+                        steps,
+                        NewInstance.of(
+                                plan.setup().options(), plan.survey().own().version())));
+    }
+
+    private static Report report(List<String> lines, Shown shown) {
+        return Report.of(
+                Stream.concat(lines.stream(), shown.newInstance().lines().stream())
+                        .toList(),
+                shown);
+    }
+
+    public Report apply() throws CommandFailed, Misuse {
+        run.attempt(() -> {
+            new SetupPlanner(host(), run.options()).checkUsage();
+            try (WayBack back = new WayBack(host(), run.lasting())) {
+                switchUnit(back);
+            }
+            return run.lasting().add("the new unit of etcd");
+        });
+        run.installAgent();
+        return run.attempt(() -> {
+            SetupOptions options = storedOptions();
+            run.apply(new SetupPlanner(host(), options).plan(false));
+            host().programs().require("sync", "-f", host().path(Layout.UNITS).toString());
+            NewInstance next = newInstance(options);
+            return Report.of(
+                    "this member is taken over\n" + String.join("\n", next.lines()), Map.of("newInstance", next));
+        });
+    }
+
+    private void switchUnit(WayBack back) throws IOException, CommandFailed, Misuse {
+        Optional<UnitSwitch> interrupted = UnfinishedTakeOver.read(host()).map(it -> new UnitSwitch(host(), it));
+        if (interrupted.isPresent()) {
+            host().say("continuing a takeover that was interrupted");
+            UnitSwitch unit = interrupted.get();
+            if (unit.isOn()) {
+                Host.Cluster cluster = host().cloud().cluster(new PresentSettings(host()).ofEtcdAws());
+                take(
+                        List.of(new NodeChange("wait until the member is back", any -> unit.complete(cluster))),
+                        unit,
+                        cluster,
+                        back);
+            } else {
+                unit.restoreOldUnit();
+                run.lasting().add("the return to the old " + unit.record().unit());
+            }
+        }
+        if (!isSwitched()) {
+            TakeOverPlan plan = planWithin(interrupted.isPresent() ? UNTIL_OLD_UNIT_SERVES : Duration.ZERO);
+            plan.findings().forEach(host()::say);
+            UnitSwitch unit = new UnitSwitch(host(), plan.toRecord());
+            take(new TakeOverSteps(host(), plan, unit).changes(), unit, plan.cluster(), back);
+        }
+    }
+
+    private TakeOverPlan planWithin(Duration limit) throws IOException, CommandFailed, Misuse {
+        Retry retry = Retry.within(limit, Duration.ofSeconds(3));
+        while (true) {
+            try {
+                return TakeOverPlan.make(host(), given);
+            } catch (CommandFailed e) {
+                if (!retry.pause()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Goes back if a change fails or is interrupted. */
+    private void take(List<NodeChange> changes, UnitSwitch unit, Host.Cluster cluster, WayBack back)
+            throws IOException, CommandFailed {
+        try (ExitDelay delay = ExitDelay.open()) {
+            run.make(changes, back, delay, () -> {
+                try {
+                    return Problem.of(unit.goBack(cluster)).and(WayBack.GO_ON);
+                } catch (IOException e) {
+                    return Problem.of("Going back has failed, so etcd may be down: " + FileErrors.describe(e))
+                            .and(WayBack.GO_ON);
+                } finally {
+                    cluster.unlock();
+                }
+            });
+        }
+        cluster.unlock();
+    }
+
+    private boolean isSwitched() {
+        return Files.exists(host().path(TakenOverUnit.SWITCH));
+    }
+
+    private SetupOptions storedOptions() throws IOException, CommandFailed, Misuse {
+        return GivenOptions.read(List.of(List.of(GivenOptions.AGAIN), given), host().machine(), host().errors());
+    }
+
+    private NewInstance newInstance(SetupOptions options) throws IOException {
+        String printed = EtcdUser.of(host().machine())
+                .run(RunningEtcd.installedPath(host()), "--version")
+                .output();
+        return NewInstance.of(
+                options,
+                Pattern.compile("etcd Version: (\\S+)")
+                        .matcher(printed)
+                        .results()
+                        .findFirst()
+                        .map(it -> it.group(1))
+                        .orElse("VERSION"));
+    }
+
+    private Host host() {
+        return run.host();
+    }
+}

@@ -1,0 +1,184 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SettingChanges;
+import io.etcdaws.node.rules.setup.SettingsFiles;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.takeover.Derivation;
+import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Misuse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How a running etcd will be taken over. Making the plan proves all that can be proven without a change.
+ *
+ * @param files those that are written while the old unit runs, which does not read them
+ * @param setup the ordinary run that follows when the member is back
+ */
+record TakeOverPlan(
+        ForeignEtcd etcd,
+        List<String> ignored,
+        Derivation derived,
+        List<SetupPlan.File> files,
+        SetupPlan setup,
+        Host.Cluster cluster,
+        Survey survey) {
+    /** The given options follow the derived ones, and so override them. */
+    static TakeOverPlan make(Host host, List<String> given) throws IOException, CommandFailed, Misuse {
+        ForeignEtcd etcd = ForeignEtcd.find(host);
+        if (Files.exists(host.path(StoredOptions.FILE))) {
+            throw Host.failure(
+                    "etcd-aws setup has already configured this machine; nothing was changed",
+                    Fix.of("to correct its settings, add them to", OwnCommand.SETUP_AGAIN));
+        }
+        UsedOptions used = UsedOptions.of(etcd);
+        Derivation derived = new Derivation(used.options(), etcd.workingDirectory());
+        refuse(Stream.of(etcd.obstacles(), derived.obstacles(), inaccessible(etcd, derived))
+                .flatMap(List::stream)
+                .toList());
+        for (String program : etcd.links().values()) {
+            EtcdUser.of(host.machine()).requireNoAccess(program);
+        }
+        List<String> words = new ArrayList<>();
+        derived.settings().forEach(it -> words.addAll(List.of(it.option(), it.name() + "=" + it.value())));
+        words.addAll(given);
+        SetupOptions options = GivenOptions.of(words);
+        SetupPlan setup = new SetupPlanner(host, options, true).plan(true);
+        List<SetupPlan.File> files = filesOf(etcd, setup);
+        refuse(files.stream()
+                .filter(it -> Files.exists(host.path(it.path())))
+                .map(it -> it.path() + " would be replaced. Move it away")
+                .toList());
+        Host.Cluster cluster =
+                host.cloud().cluster(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
+        Survey survey = cluster.survey();
+        Host.refuse(survey.whyNotReady().map(why -> "nothing was changed, because " + why));
+        long needed = 2 * survey.own().database().size();
+        if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty() && freeBytesAt(host.path(Layout.STATE)) < needed) {
+            throw Host.failure(
+                    "nothing was changed, because a snapshot could fill the disk of " + Layout.STATE,
+                    Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
+        }
+        return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, survey);
+    }
+
+    private static long freeBytesAt(Path path) {
+        return Files.exists(path) ? path.toFile().getUsableSpace() : freeBytesAt(path.resolveSibling(""));
+    }
+
+    private static void refuse(List<String> obstacles) throws CommandFailed {
+        if (!obstacles.isEmpty()) {
+            throw Host.failure(
+                    "nothing was changed, because this etcd cannot be kept as it is:\n  - "
+                            + String.join("\n  - ", obstacles),
+                    Fix.of("correct each of these, and run this again").then(ForeignEtcd.OTHER_WAY.after("or ")));
+        }
+    }
+
+    private static List<String> inaccessible(ForeignEtcd etcd, Derivation derived) throws IOException {
+        EtcdUser user = EtcdUser.of(etcd.host().machine());
+        List<String> parents = Stream.concat(Stream.of(derived.dataDirectory()), derived.logDirectory().stream())
+                .map(it -> it.substring(0, it.lastIndexOf('/') + 1))
+                .toList();
+        List<String> found = new ArrayList<>(denied(user, "-r", "read", derived.filesToRead()));
+        found.addAll(denied(user, "-w", "write", derived.filesToWrite()));
+        found.addAll(denied(user, "-x", "run", List.of(etcd.program())));
+        found.addAll(denied(user, "-x", "enter", parents));
+        Path data = etcd.host().path(derived.dataDirectory());
+        if (!Files.exists(data)
+                || !etcd.running()
+                        .dataDirectory()
+                        .equals(Optional.of(data.toRealPath().toString()))) {
+            found.add("etcd's options name " + derived.dataDirectory() + ", but it has another database open");
+        }
+        return found;
+    }
+
+    private static List<String> denied(EtcdUser user, String test, String verb, List<String> files) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String file : files) {
+            if (!user.passes(test, file)) {
+                found.add("the user etcd cannot " + verb + " " + file
+                        + ". Give it access, also to the directories above");
+            }
+        }
+        return found;
+    }
+
+    private static List<SetupPlan.File> filesOf(ForeignEtcd etcd, SetupPlan setup) throws IOException {
+        List<SetupPlan.File> files = new ArrayList<>(List.of(setup.stored()));
+        setup.files().stream()
+                .filter(file -> !file.path().equals(TakenOverUnit.SWITCH))
+                .forEach(files::add);
+        String runtime = SettingsFiles.withVariables(TakenOverUnit.ofRuntime(etcd.environment()));
+        if (!runtime.isEmpty()) {
+            files.add(new SetupPlan.File(TakenOverUnit.RUNTIME_SETTINGS, runtime, Access.PRIVATE, true, List.of()));
+        }
+        TakenOverUnit.replacing(etcd.unit())
+                .forEach((path, text) -> files.add(new SetupPlan.File(path, text, Access.PUBLIC, true, List.of())));
+        return files;
+    }
+
+    UnfinishedTakeOver toRecord() throws IOException {
+        return new UnfinishedTakeOver(
+                etcd.unit(),
+                derived.dataDirectory(),
+                survey.self().host(),
+                Survey.identityOf(survey.own()).orElseThrow(),
+                Stream.concat(files.stream().map(SetupPlan.File::path), etcd.links().keySet().stream())
+                        .toList());
+    }
+
+    /** Each option with its origin, and without its secrets. */
+    List<Derivation.Setting> shownSettings() throws IOException {
+        List<Derivation.Setting> all = new ArrayList<>();
+        TakenOverUnit.ofMember(survey.member())
+                .forEach((name, value) -> all.add(new Derivation.Setting("keep", name, value, "the member list")));
+        TakenOverUnit.ofRuntime(etcd.environment())
+                .forEach((name, value) -> all.add(new Derivation.Setting("keep", name, value, "etcd's environment")));
+        Map<String, String> given = new LinkedHashMap<>(setup.options().settings());
+        for (Derivation.Setting setting : derived.settings()) {
+            if (!setting.option().equals("--set") || given.remove(setting.name(), setting.value())) {
+                all.add(setting);
+            }
+        }
+        given.forEach((name, value) -> all.add(new Derivation.Setting("--set", name, value, "the command line")));
+        return all.stream()
+                .map(it -> new Derivation.Setting(
+                        it.option(), it.name(), SettingChanges.shown(it.name(), it.value()), it.origin()))
+                .toList();
+    }
+
+    List<String> findings() throws IOException {
+        List<String> lines = new ArrayList<>();
+        lines.add(etcd.unit() + " runs " + etcd.program() + " as member " + survey.member() + " of cluster "
+                + survey.own().cluster());
+        shownSettings()
+                .forEach(it -> lines.add(
+                        "  " + it.option() + " " + it.name() + "=" + it.value() + " (from " + it.origin() + ")"));
+        derived.leftOut()
+                .forEach(origin -> lines.add("  leave out " + origin + ": a member with data does not need it"));
+        ignored.forEach(origin -> lines.add("  leave out " + origin + ": this etcd ignores it"));
+        lines.add(
+                survey.isAlone()
+                        ? "warning: this is the only member, so clients cannot connect while etcd restarts"
+                        : "all " + survey.own().members().size()
+                                + " members answer with these settings, and the others are a healthy quorum");
+        return lines;
+    }
+}

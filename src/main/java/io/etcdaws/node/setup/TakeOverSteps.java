@@ -1,0 +1,151 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Passwords;
+import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SettingsFiles;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Turns the plan of a takeover into its list of changes. {@link UnitSwitch} undoes them. */
+record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
+    /** It must last until etcd has stopped. From then on, another node finds a member missing. */
+    private static final Duration LOCK_TIME = Duration.ofMinutes(1);
+
+    private static final Duration UNTIL_TURN = Duration.ofMinutes(5);
+
+    List<NodeChange> changes() throws IOException {
+        ForeignEtcd etcd = plan.etcd();
+        Survey survey = plan.survey();
+        List<NodeChange> changes = new ArrayList<>();
+        changes.add(new NodeChange(List.of(), back -> unit.record().write(host)));
+        if (survey.group().clusterTag().isEmpty()) {
+            ClusterTag tag = ClusterTag.of(survey.own().cluster());
+            changes.add(new NodeChange(
+                    "tag the group " + survey.group().name() + " with cluster " + tag,
+                    back -> plan.cluster().tag(survey.group().name(), tag)));
+        }
+        plan.files().forEach(file -> changes.add(writing(file)));
+        etcd.links()
+                .forEach((link, file) -> changes.add(new NodeChange(
+                        "link " + link + " to " + file, back -> host.machine().link(link, file))));
+        String memberFile = unit.record().memberFile();
+        changes.add(new NodeChange(
+                "write " + memberFile,
+                back -> new SharedFile(host.path(memberFile))
+                        .replace(SettingsFiles.withVariables(TakenOverUnit.ofMember(survey.member())))));
+        boolean isRoot = etcd.isRoot();
+        if (isRoot) {
+            changes.add(new NodeChange("give the data to the user etcd", back -> giveDataToEtcd()));
+        }
+        changes.add(new NodeChange(
+                "save a snapshot in "
+                        + Passwords.hidden(plan.setup()
+                                .options()
+                                .setting("ETCD_AWS_SNAPSHOT_LOCATION")
+                                .orElse(Layout.STATE)),
+                back -> saveSnapshot()));
+        changes.add(new NodeChange(List.of(), back -> enableUnit()));
+        changes.add(new NodeChange("stop " + etcd.unit() + " when all members are healthy", back -> stopInTurn()));
+        if (isRoot) {
+            changes.add(new NodeChange(List.of(), back -> giveDataToEtcd())); // Root may have added files.
+        }
+        plan.setup().files().stream()
+                .filter(file -> file.path().equals(TakenOverUnit.SWITCH))
+                .forEach(file -> changes.add(writing(file)));
+        changes.add(new NodeChange(
+                "start etcd with the new settings, and wait until the member is back",
+                back -> unit.complete(plan.cluster())));
+        return changes;
+    }
+
+    private NodeChange writing(SetupPlan.File file) {
+        return new NodeChange(
+                "write " + file.path(), back -> host.machine().put(file.path(), file.content(), file.access()));
+    }
+
+    /** An old unit that runs as root can still use it. Other files in the data directory keep their owner. */
+    private void giveDataToEtcd() throws IOException {
+        Path data = Links.resolve(host.path(plan.derived().dataDirectory()));
+        host.programs().require("chown", "-h", "etcd:etcd", data.toString());
+        List<Path> trees = new ArrayList<>(List.of(data.resolve("member"), data.resolve("fixtures")));
+        plan.derived().logDirectory().map(host::path).ifPresent(trees::add);
+        for (Path tree : trees.stream().filter(Files::exists).toList()) {
+            host.programs()
+                    .require("chown", "-hR", "etcd:etcd", Links.resolve(tree).toString());
+            host.programs().require("sync", "-f", tree.toString());
+        }
+    }
+
+    /** The command runs as etcd's user with the written settings, and so proves them once more. */
+    private void saveSnapshot() throws IOException, CommandFailed {
+        host.machine().createDirectories(host.path(Layout.STATE));
+        host.machine().grant(host.path(Layout.STATE), new Access("etcd:etcd", "rwxr-xr-x"));
+        Programs.Result saved =
+                new OwnCommands(host, plan.setup().options()).saveSnapshotIn(Layout.STATE, "before-take-over-");
+        if (!saved.succeeded()) {
+            throw Host.failure("cannot save a snapshot: " + OwnCommands.lastMessage(saved));
+        }
+    }
+
+    private void enableUnit() throws IOException {
+        host.systemd().require("-q", "enable", Units.ETCD);
+        host.programs().require("sync", "-f", host.path(Layout.UNITS).toString());
+    }
+
+    /** The plan may be minutes old, and the command may run on several nodes at once. etcd hands its leadership over when it stops. */
+    private void stopInTurn() throws IOException, CommandFailed {
+        Retry retry = Retry.within(UNTIL_TURN, Duration.ofSeconds(2));
+        Optional<String> said = Optional.empty();
+        for (Optional<String> why = takeTurn(); why.isPresent(); why = takeTurn()) {
+            plan.cluster().unlock();
+            if (!why.equals(said)) {
+                host.say("waiting: " + why.get());
+                said = why;
+            }
+            if (!retry.pause()) {
+                throw Host.failure("etcd was not stopped, because " + why.get());
+            }
+        }
+        if (plan.etcd().running().dataDirectory().isEmpty()) {
+            throw Host.failure("etcd has restarted meanwhile, perhaps with other settings");
+        }
+        host.systemd().require("stop", plan.etcd().unit());
+        if (plan.etcd().running().dataDirectory().isPresent()) {
+            throw Host.failure(
+                    "etcd still runs after the stop of " + plan.etcd().unit());
+        }
+    }
+
+    /** Returns why this node must wait. */
+    private Optional<String> takeTurn() {
+        Supplier<Duration> elapsed = Threads.stopwatch();
+        try {
+            return plan.cluster()
+                    .lock(LOCK_TIME)
+                    .map(holder -> "the members are locked by " + holder)
+                    .or(() -> plan.cluster().survey().whyNotReady())
+                    .or(() -> elapsed.get().compareTo(LOCK_TIME.dividedBy(2)) < 0
+                            ? Optional.empty()
+                            : Optional.of("the check took so long that the lock may expire"));
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage())); // The cluster may be electing a leader.
+        }
+    }
+}

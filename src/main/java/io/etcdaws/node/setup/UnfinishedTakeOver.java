@@ -1,0 +1,49 @@
+package io.etcdaws.node.setup;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.platform.Json;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * All that a later run needs to finish or undo a takeover. It is on the disk before the first change, and until the member is back.
+ *
+ * @param identity see {@link Survey#identityOf}
+ * @param files those that the takeover creates, apart from the switch
+ */
+record UnfinishedTakeOver(
+        String unit, String dataDirectory, String address, List<String> identity, List<String> files) {
+    static final String FILE = Layout.CONFIGURATION + "/take-over.unfinished";
+
+    static Optional<UnfinishedTakeOver> read(Host host) throws IOException {
+        Optional<String> text = host.machine().read(FILE);
+        try {
+            Optional<UnfinishedTakeOver> found = text.map(it -> new Gson().fromJson(it, UnfinishedTakeOver.class));
+            if (text.isPresent() && found.filter(UnfinishedTakeOver::isComplete).isEmpty()) {
+                throw new JsonParseException("a field is missing");
+            }
+            return found;
+        } catch (JsonParseException e) {
+            throw new IOException(FILE + " is damaged: see \"Go back\" in docs/take-over.md", e);
+        }
+    }
+
+    private boolean isComplete() {
+        return Stream.of(unit, dataDirectory, address, identity, files).allMatch(Objects::nonNull);
+    }
+
+    void write(Host host) throws IOException {
+        host.machine().put(FILE, Json.text(this), Access.PRIVATE);
+    }
+
+    String memberFile() {
+        return dataDirectory + TakenOverUnit.MEMBER_FILE;
+    }
+}

@@ -1,0 +1,133 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Moves etcd from its old unit to the new settings, or back. The data never moves, and each step is on the disk before the next begins. So
+ * after a power failure etcd starts the new way if the {@link TakenOverUnit#SWITCH} exists, and the old way if not.
+ */
+record UnitSwitch(Host host, UnfinishedTakeOver record) {
+    private static final Duration UNTIL_BACK = Duration.ofMinutes(5);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** etcd may be healthy for a moment, and then exit. */
+    private static final int LOOKS_IN_A_ROW = 5;
+
+    private static final int MOST_RESTARTS = 3;
+
+    boolean isOn() {
+        return Files.exists(host.path(TakenOverUnit.SWITCH));
+    }
+
+    /** Starts etcd the new way, unless it runs. The takeover is final when the member is back. */
+    void complete(Host.Cluster cluster) throws IOException, CommandFailed {
+        start(Units.ETCD);
+        Optional<String> why = whyNotBack(Units.ETCD, cluster);
+        if (why.isPresent()) {
+            throw Host.failure(
+                    "the member did not come back: " + why.get(),
+                    Fix.of("find the cause in the log", ToolCommand.LOG_OF_ETCD));
+        }
+        delete(UnfinishedTakeOver.FILE);
+    }
+
+    private void start(String unit) throws IOException {
+        host.systemd().require("daemon-reload");
+        host.programs().run("systemctl", "reset-failed", unit); // It fails for a unit that is not loaded.
+        host.systemd().require("--no-block", "start", unit);
+    }
+
+    private Optional<String> whyNotBack(String unit, Host.Cluster cluster) throws IOException {
+        Retry retry = Retry.within(UNTIL_BACK, PAUSE);
+        int looks = 0;
+        while (true) {
+            Optional<String> why = whyNotServing(unit, cluster);
+            looks = why.isEmpty() ? looks + 1 : 0;
+            if (looks == LOOKS_IN_A_ROW) {
+                return why;
+            }
+            String restarts = host.systemd().property("NRestarts", unit);
+            if (restarts.matches("\\d{1,9}") && Integer.parseInt(restarts) >= MOST_RESTARTS) {
+                return Optional.of(unit + " has failed " + restarts + " times");
+            }
+            if (!retry.pause()) {
+                return why.or(() -> Optional.of("it does not stay healthy"));
+            }
+        }
+    }
+
+    private Optional<String> whyNotServing(String unit, Host.Cluster cluster) throws IOException {
+        if (!host.systemd().isActive(unit)) {
+            return Optional.of(unit + " is not ready");
+        }
+        PeerState state = cluster.probe(Address.parse(record.address()));
+        Optional<List<String>> identity = Survey.identityOf(state);
+        return identity.equals(Optional.of(record.identity()))
+                ? Optional.empty()
+                : Optional.of(identity.map(it -> "it serves as " + it + " instead of " + record.identity())
+                        .orElse("this node " + state.describe()));
+    }
+
+    /** Returns in which state that leaves the node. */
+    String goBack(Host.Cluster cluster) throws IOException {
+        if (isOn()) {
+            if (whyNotServing(Units.ETCD, cluster).isEmpty()) {
+                return "The member serves with the new settings, so they stay";
+            }
+            if (hasItsData()) {
+                host.say("going back to the old " + record.unit());
+                host.systemd().require("stop", Units.ETCD);
+            }
+            if (!hasItsData()) {
+                start(Units.ETCD);
+                delete(UnfinishedTakeOver.FILE);
+                return "The member's data was replaced meanwhile. The new settings stay, because the old unit could form a second cluster";
+            }
+            delete(TakenOverUnit.SWITCH);
+        }
+        restoreOldUnit();
+        return whyNotBack(record.unit(), cluster)
+                .map(why -> "The old " + record.unit() + " is in place, but " + why)
+                .orElse("The old " + record.unit() + " runs with its data, and the member is healthy");
+    }
+
+    private boolean hasItsData() {
+        return Files.exists(host.path(record.memberFile()));
+    }
+
+    /** For a switch that is off. The tag, the snapshot and the owner of the data stay. */
+    void restoreOldUnit() throws IOException {
+        if (!new DataSearch(host).hasMember(record.dataDirectory())) {
+            throw new IOException("there is no data in " + record.dataDirectory() + ", so " + record.unit()
+                    + " was not started. Is its disk mounted?");
+        }
+        start(record.unit());
+        if (!record.unit().equals(Units.ETCD) && host.systemd().isEnabled(Units.ETCD)) {
+            host.systemd().require("-q", "disable", Units.ETCD);
+        }
+        for (String file : record.files()) {
+            delete(file);
+        }
+        delete(record.memberFile());
+        host.systemd().require("daemon-reload");
+        delete(UnfinishedTakeOver.FILE);
+    }
+
+    private void delete(String file) throws IOException {
+        DurableFiles.delete(host.path(file));
+    }
+}

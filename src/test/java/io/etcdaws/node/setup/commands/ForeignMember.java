@@ -1,0 +1,225 @@
+package io.etcdaws.node.setup.commands;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.FakeHost;
+import io.etcdaws.node.setup.Host;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** A member that an operator's unit runs on a {@link FakeHost}, with its systemd and its cluster. */
+final class ForeignMember implements Host.Cluster {
+    enum Way {
+        STOPPED,
+        OLD,
+        NEW
+    }
+
+    final SetupFixture setup;
+    final FakeHost host;
+    final Map<Address, PeerState> others = new HashMap<>();
+    final Set<String> enabled = new HashSet<>();
+    Way way = Way.STOPPED;
+    int size = 3;
+    int desired = 3;
+    int instances = 3;
+    int stops;
+    boolean newWayFails;
+    String newName = "etcd1";
+    Optional<ClusterTag> tag = Optional.empty();
+    Optional<String> holder = Optional.empty();
+
+    private final String unit;
+    private boolean knowsSwitch;
+
+    ForeignMember(Path directory, String unit) throws IOException {
+        this.unit = unit;
+        setup = new SetupFixture(Files.createTempDirectory(directory, "machine"));
+        host = setup.host;
+        host.cluster = Optional.of(this);
+        link("/proc/7/exe", host.write("/opt/etcd/etcd", "program"));
+        link("/proc/7/root", host.machine.root());
+        link("/proc/7/cwd", host.machine.root());
+        host.write("/data/member/snap/db", "data");
+        host.write("/proc/7/cgroup", "0::/system.slice/" + unit + "\n");
+        host.write("/proc/7/status", "PPid:\t1\nUid:\t0\t0\n");
+        host.write("/proc/7/environ", "ETCD_SNAPSHOT_COUNT=5\0ETCD_ROOT_PASSWORD=hunter2\0GOGC=50\0");
+        hasFlags("");
+        host.prints("id --user etcd", "4711");
+        host.on(
+                "setpriv",
+                command -> command.contains("--root-password")
+                        ? new Programs.Result(2, "", "flag provided but not defined: -root-password")
+                        : new Programs.Result(0, "etcd Version: 3.5.16", ""));
+        host.on("systemctl", this::systemctl);
+        enabled.add(unit);
+        boot();
+    }
+
+    void hasFlags(String more) throws IOException {
+        host.write(
+                "/proc/7/cmdline",
+                ("etcd --name etcd1 --data-dir /data --listen-peer-urls http://10.0.0.1:2380"
+                                + " --listen-client-urls http://0.0.0.0:2379 " + more)
+                        .replace(' ', '\0'));
+    }
+
+    void link(String file, Path target) throws IOException {
+        host.machine.link(file, target.toString());
+    }
+
+    boolean has(String file) {
+        return Files.exists(host.machine.path(file));
+    }
+
+    void boot() throws IOException {
+        run(Way.STOPPED);
+        knowsSwitch = has(TakenOverUnit.SWITCH);
+        if (enabled.contains(currentUnit())) {
+            start();
+        }
+    }
+
+    private String currentUnit() {
+        return knowsSwitch ? Units.ETCD : unit;
+    }
+
+    private void start() throws IOException {
+        boolean starts = !newWayFails
+                && has(Layout.SETTINGS)
+                && has(Layout.ETCD_SETTINGS)
+                && has("/data" + TakenOverUnit.MEMBER_FILE);
+        run(!knowsSwitch ? Way.OLD : starts ? Way.NEW : Way.STOPPED);
+    }
+
+    void run(Way next) throws IOException {
+        way = next;
+        link("/proc/7/fd/3", host.machine.path(next == Way.STOPPED ? "/dev/null" : "/data/member/snap/db"));
+    }
+
+    private Programs.Result systemctl(List<String> command) throws IOException {
+        List<String> words =
+                command.stream().skip(1).filter(word -> !word.startsWith("-")).toList();
+        List<String> units = words.subList(1, words.size());
+        boolean runs = units.contains(currentUnit()) && way != Way.STOPPED;
+        boolean succeeds = true;
+        switch (words.get(0)) {
+            case "daemon-reload" -> knowsSwitch = has(TakenOverUnit.SWITCH);
+            case "enable" -> enabled.addAll(units);
+            case "disable" -> units.forEach(enabled::remove);
+            case "is-enabled" -> succeeds = enabled.containsAll(units);
+            case "is-active" -> succeeds = runs;
+            case "stop" -> {
+                if (runs) {
+                    stops++;
+                    run(Way.STOPPED);
+                }
+            }
+            case "start" -> {
+                if (!runs && units.contains(currentUnit())) {
+                    start();
+                }
+            }
+            default -> {}
+        }
+        return new Programs.Result(succeeds ? 0 : 1, runs && words.contains("MainPID") ? "7" : "", "");
+    }
+
+    static Address address(int number) {
+        return Address.parse("10.0.0." + number);
+    }
+
+    PeerState serving(int number, long cluster, long index) {
+        List<Member> members = IntStream.rangeClosed(1, size)
+                .mapToObj(it -> new Member(
+                        new MemberId(it),
+                        it == 1 && way == Way.NEW ? newName : "etcd" + it,
+                        List.of(PeerUrl.of("http", address(it), 2380)),
+                        List.of("http://" + address(it) + ":2379"),
+                        false))
+                .toList();
+        return new PeerState.Serving(
+                new ClusterId(cluster),
+                new MemberId(number),
+                members,
+                Optional.of(new MemberId(1)),
+                true,
+                false,
+                "3.5.16",
+                "3.5.0",
+                2,
+                index,
+                Database.UNKNOWN,
+                PeerState.Api.V3);
+    }
+
+    @Override
+    public Survey survey() {
+        List<Instance> all = new ArrayList<>();
+        Map<Address, PeerState> peers = new HashMap<>();
+        for (int it = 1; it <= instances; it++) {
+            all.add(new Instance(
+                    new InstanceId("i-0000000" + it),
+                    Optional.of(new LifecycleState("InService")),
+                    InstanceState.RUNNING,
+                    Optional.of(address(it)),
+                    Set.of(),
+                    "a"));
+            peers.put(
+                    address(it),
+                    it > size || (it == 1 && way == Way.STOPPED)
+                            ? new PeerState.NotServing()
+                            : serving(it, 0xc1, 9000));
+        }
+        peers.putAll(others);
+        return new Survey(address(1), new Group("etcd", desired, all, tag), peers);
+    }
+
+    @Override
+    public PeerState probe(Address address) {
+        return survey().peers().getOrDefault(address, PeerState.Silent.NOT_ASKED);
+    }
+
+    @Override
+    public void tag(String group, ClusterTag written) {
+        host.calls.add("aws tag " + written);
+        tag = Optional.of(written);
+    }
+
+    @Override
+    public Optional<String> lock(Duration time) {
+        host.calls.add("lock");
+        return holder;
+    }
+
+    @Override
+    public void unlock() {
+        host.calls.add("unlock");
+    }
+}
