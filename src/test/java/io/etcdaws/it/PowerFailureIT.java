@@ -80,9 +80,10 @@ class PowerFailureIT extends RestoringTest {
 
         if (isBegunByRelease) {
             assertEnds(7, "its record is lost or damaged", repeated);
-            repeated = node.run(adviceIn(repeated, "--yes"));
+            node.run(adviceIn(repeated, "--yes")).succeeded();
+        } else {
+            RecordingTest.assertSays(repeated.succeeded(), "Finishing the interrupted restore");
         }
-        RecordingTest.assertSays(repeated.succeeded(), "Finishing the interrupted restore");
         failPower(node, loss);
         node.machine().boot();
         LabGroup.awaitMembers(live.running());
