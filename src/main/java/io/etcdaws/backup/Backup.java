@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class Backup {
     private final Snapshots snapshots;
     private final Optional<Function<String, Progress>> progress;
-    private Map<SnapshotId, String> dataFiles = Map.of();
+    private Set<SnapshotId> dataFiles = Set.of();
     private @Nullable Catalog catalog;
 
     public Backup(Snapshots snapshots) {
@@ -80,7 +80,7 @@ public final class Backup {
     private Catalog readCatalog() throws IOException {
         dataFiles = snapshots.dataFiles();
         Catalog read = snapshots.catalog();
-        if (!read.readable().stream().allMatch(it -> dataFiles.containsKey(it.id()))) {
+        if (!read.readable().stream().allMatch(it -> dataFiles.contains(it.id()))) {
             dataFiles = snapshots.dataFiles();
         }
         return read;
@@ -88,7 +88,7 @@ public final class Backup {
 
     /** Whether the data file of a snapshot in the catalog is there. In a copy, it can arrive hours after the description. */
     public boolean hasDataOf(Snapshot snapshot) {
-        return dataFiles.containsKey(snapshot.id());
+        return dataFiles.contains(snapshot.id());
     }
 
     /** The snapshots of a cluster that can be read and are not suspect, the newest first. */
@@ -136,14 +136,14 @@ public final class Backup {
     /** The snapshots that have data, but no description. */
     List<SnapshotId> undescribed() throws IOException {
         Catalog all = catalog();
-        Set<SnapshotId> ids = new HashSet<>(dataFiles.keySet());
+        Set<SnapshotId> ids = new HashSet<>(dataFiles);
         all.readable().forEach(it -> ids.remove(it.id()));
         all.unreadable().forEach(it -> ids.remove(it.id()));
         return ids.stream().sorted(Comparator.comparing(SnapshotId::toString)).toList();
     }
 
     Optional<String> urlOfData(SnapshotId id) {
-        return Optional.ofNullable(dataFiles.get(id));
+        return Optional.of(id).filter(dataFiles::contains).map(snapshots::urlOfData);
     }
 
     /**

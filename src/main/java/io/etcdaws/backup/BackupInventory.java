@@ -25,9 +25,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the files of a backup into the findings of an {@link Inventory}. This is the only place that continues a snapshot. */
@@ -39,8 +42,11 @@ public record BackupInventory(Backup backup) {
     public Inventory snapshots(Optional<Observation> group) throws IOException {
         Catalog catalog = backup.catalog();
         List<Finding> findings = new ArrayList<>();
+        // Thousands of snapshots have the same members.
+        Map<List<Snapshot.SnapshotMember>, List<Candidate.KnownMember>> members = new HashMap<>();
         for (Snapshot snapshot : catalog.readable()) {
-            findings.add(candidateOf(snapshot));
+            findings.add(candidateOf(
+                    snapshot, kindOf(snapshot), members.computeIfAbsent(snapshot.members(), BackupInventory::known)));
             if (!backup.hasDataOf(snapshot)) {
                 findings.add(new Finding.Flaw(
                         snapshot.id().toString(),
@@ -61,20 +67,29 @@ public record BackupInventory(Backup backup) {
     }
 
     public static Candidate candidateOf(Snapshot snapshot) {
-        Candidate.Kind trusted = snapshot.beforeRestore() ? Candidate.Kind.BEFORE_RESTORE : Candidate.Kind.SNAPSHOT;
-        return candidateOf(snapshot, snapshot.isSuspect() ? Candidate.Kind.SUSPECT : trusted);
+        return candidateOf(snapshot, kindOf(snapshot));
     }
 
     public static Candidate candidateOf(Snapshot snapshot, Candidate.Kind kind) {
-        return new Candidate(
-                snapshot.id().toString(),
-                snapshot.id().toString(),
-                kind,
-                snapshot.version(),
-                snapshot.members().stream()
-                        .map(it -> new Candidate.KnownMember(
-                                it.name(), PeerUrl.parse(it.peerUrl()).host()))
-                        .toList());
+        return candidateOf(snapshot, kind, known(snapshot.members()));
+    }
+
+    private static Candidate candidateOf(Snapshot snapshot, Candidate.Kind kind, List<Candidate.KnownMember> members) {
+        String name = snapshot.id().toString();
+        return new Candidate(name, name, kind, snapshot.version(), members);
+    }
+
+    private static Candidate.Kind kindOf(Snapshot snapshot) {
+        Candidate.Kind trusted = snapshot.beforeRestore() ? Candidate.Kind.BEFORE_RESTORE : Candidate.Kind.SNAPSHOT;
+        return snapshot.isSuspect() ? Candidate.Kind.SUSPECT : trusted;
+    }
+
+    /** A candidate takes such a list without a copy. */
+    private static List<Candidate.KnownMember> known(List<Snapshot.SnapshotMember> members) {
+        return members.stream()
+                .map(it -> new Candidate.KnownMember(
+                        it.name(), PeerUrl.parse(it.peerUrl()).host()))
+                .collect(Collectors.toUnmodifiableList());
     }
 
     /** The description of a candidate that {@link #snapshots} has found. */

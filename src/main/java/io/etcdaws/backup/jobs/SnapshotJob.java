@@ -189,7 +189,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                     Describe.duration(known.sinceNew(occasion.now())));
             name = now;
         } else if (before.problem().isPresent()
-                && snapshots.dataFiles().containsKey(new SnapshotId(cluster(occasion), name))) {
+                && snapshots.dataFiles().contains(new SnapshotId(cluster(occasion), name))) {
             name = now; // The failed attempt has left its data. The writer would notice that only after a whole upload.
         }
         Optional<Instant> agreedAt = occasion.agreement()

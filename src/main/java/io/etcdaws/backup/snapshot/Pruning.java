@@ -42,7 +42,7 @@ public final class Pruning {
     public Pruning(Snapshots snapshots, Duration retention, Instant now) throws IOException {
         this.snapshots = snapshots;
         this.catalog = snapshots.catalog();
-        Set<SnapshotId> withData = snapshots.dataFiles().keySet();
+        Set<SnapshotId> withData = snapshots.dataFiles();
         List<SnapshotPoint> points = catalog.readable().stream()
                 .filter(it -> !it.isSuspect() && withData.contains(it.id()))
                 .map(Snapshot::point)

@@ -117,6 +117,25 @@ public record Snapshot(
                 usersVersion);
     }
 
+    /** Uses the same objects as another snapshot for what is equal, so that a catalog of many thousands fits the heap. */
+    Snapshot sharingWith(Snapshot other) {
+        return members.equals(other.members) && etcdVersion.equals(other.etcdVersion)
+                ? new Snapshot(
+                        id,
+                        takenAt,
+                        revision,
+                        size,
+                        sha256,
+                        other.etcdVersion,
+                        other.members,
+                        beforeRestore,
+                        provenance,
+                        times,
+                        quota,
+                        usersVersion)
+                : this;
+    }
+
     /** What it proves about the time of its revision. */
     public List<Evidence> evidence() {
         return times.isEmpty() ? List.of(Evidence.reached(revision, takenAt.plus(AFTER_TAKEN_AT))) : times;

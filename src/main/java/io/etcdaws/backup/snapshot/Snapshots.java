@@ -134,7 +134,9 @@ public final class Snapshots {
         Set<SnapshotId> marked = marks.in(names);
         for (SnapshotId id : ids(names, Snapshots::isSnapshot).toList()) {
             try {
-                find(id).map(it -> marked.contains(id) ? it.asSuspect() : it).ifPresent(readable::add);
+                find(id).map(it -> marked.contains(id) ? it.asSuspect() : it)
+                        .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
+                        .ifPresent(readable::add);
             } catch (IOException e) {
                 unreadable.add(new Catalog.Unreadable(id, e));
             }
@@ -143,12 +145,15 @@ public final class Snapshots {
     }
 
     /**
-     * The snapshots that have a file with data, with or without a description, and the URL of that file. The {@link #catalog} names the
+     * The snapshots that have a file with data, with or without a description. The {@link #catalog} names the
      * clusters that are left out.
      */
-    public Map<SnapshotId, String> dataFiles() throws IOException {
-        return ids(store.list(prefix, (name, failure) -> {}), DATA::equals)
-                .collect(Collectors.toMap(id -> id, id -> store + "/" + prefix + id + DATA));
+    public Set<SnapshotId> dataFiles() throws IOException {
+        return ids(store.list(prefix, (name, failure) -> {}), DATA::equals).collect(Collectors.toSet());
+    }
+
+    public String urlOfData(SnapshotId id) {
+        return store + "/" + prefix + id + DATA;
     }
 
     /** For messages: where the snapshots are. */

@@ -47,7 +47,6 @@ class StoreFaultTest {
                     return !method.getName().equals("open")
                             ? method.invoke(files, arguments)
                             : new FilterInputStream(files.open(name)) {
-                                
 
                                 @Override
                                 public int read(byte[] into, int from, int length) throws IOException {
