@@ -27,6 +27,13 @@ public record Twins(InstanceId first, Serving onFirst, InstanceId second, Servin
         return in(seen.group(), seen.self(), seen.peers());
     }
 
+    /** Whether another instance runs a separate cluster with the id of the one on this node. */
+    public static boolean isSelfSplit(Observation seen) {
+        return in(seen).stream()
+                .anyMatch(it ->
+                        it.areSeparateClusters() && it.twinOf(seen.self().id()).isPresent());
+    }
+
     /** Only one address counts for each instance, because one etcd may also answer at aliases. */
     static List<Twins> in(Group group, Node self, Map<Address, PeerState> peers) {
         Map<Address, InstanceId> instances = new TreeMap<>();

@@ -19,6 +19,7 @@ import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.Twins;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.InstanceId;
@@ -215,7 +216,7 @@ public final class OwnData {
     static Optional<Decision> refuseCopiedData(Observation observation) {
         InstanceId self = observation.self().id();
         DataDirectory data = observation.dataDirectory();
-        if (isInUse(observation) && observation.clusters().isSeveral()) {
+        if (isInUse(observation) && Twins.isSelfSplit(observation)) {
             // The list of another cluster with the same ids says nothing about this data.
             return refuseCopiedData(data, self);
         }
@@ -270,10 +271,7 @@ public final class OwnData {
         boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
                 || (here instanceof PeerState.Serving serving && !serving.healthy());
         DataDirectory.Identity own = observation.dataDirectory().identity().orElse(null);
-        if (own == null
-                || !withoutQuorum
-                || policy.periodic().isEmpty()
-                || observation.clusters().isSeveral()) {
+        if (own == null || !withoutQuorum || policy.periodic().isEmpty() || Twins.isSelfSplit(observation)) {
             return Optional.empty();
         }
         return observation
