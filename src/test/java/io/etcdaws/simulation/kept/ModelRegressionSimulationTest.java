@@ -139,7 +139,7 @@ final class ModelRegressionSimulationTest {
                 .at(34_659, Kind.SHUT_DOWN, 2, 27)
                 .at(36_163, Kind.TERMINATE, 0, 15)
                 .at(37_591, Kind.INTERRUPT, 0, 28)
-                .at(49_312, Kind.LOSE_FILE, 1, 34)
+                .at(49_312, Kind.LOSE_NEWEST_SNAPSHOT, 1, 34)
                 .at(69_500, Kind.COMPACT, 0, 35)
                 .assertReaches("EXCUSED LAST_SNAPSHOT_DELETED");
     }
