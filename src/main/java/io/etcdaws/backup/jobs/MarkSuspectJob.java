@@ -5,6 +5,7 @@ import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.Occasion;
@@ -16,7 +17,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Marks this node's member and its snapshots in the store once its data is proven to differ. */
+/** Marks this node's member in the store while its data differs, and its snapshots once that is proven. */
 public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.State> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectJob.class);
 
@@ -24,12 +25,17 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
      * The state.
      *
      * @param unmarked the proof, until the snapshots are marked. The member may have been rebuilt by then
+     * @param member the one that has its {@link DifferenceMark}
      */
-    public record State(boolean hasProof, Optional<Agreement> unmarked, Instant markedAt) {}
+    public record State(
+            boolean hasProof,
+            Optional<Agreement> unmarked,
+            Instant markedAt,
+            Optional<DataDirectory.Identity> member) {}
 
     @Override
     public State initial() {
-        return new State(false, Optional.empty(), Instant.MIN);
+        return new State(false, Optional.empty(), Instant.MIN, Optional.empty());
     }
 
     @Override
@@ -50,18 +56,44 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
         return new State(
                 hasProof,
                 hasProof && !state.hasProof() ? Optional.of(occasion.agreement()) : state.unmarked(),
-                state.markedAt());
+                state.markedAt(),
+                state.member());
     }
 
     private static boolean hasProof(Occasion occasion) {
         return occasion.agreement().verdict() == Agreement.Verdict.PROVEN_TO_DIFFER;
     }
 
-    /** Waits for a snapshot that is being saved, because it needs a mark, too. */
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
+        return parts.settings().snapshots().location().isEmpty()
+                ? Optional.empty()
+                : dueForSnapshots(state, occasion).or(() -> dueForMember(state, occasion));
+    }
+
+    private Optional<Work<State>> dueForMember(State state, Occasion occasion) {
+        Agreement verdict = occasion.agreement();
+        Optional<DataDirectory.Identity> differing = verdict.of().filter(verdict::differs);
+        boolean isMarked = state.member().equals(verdict.of());
+        return Work.when(
+                isMarked ? verdict.verdict() == Agreement.Verdict.AGREES : differing.isPresent(),
+                BackupJob.STORE_DEADLINE,
+                () -> {
+                    DifferenceMark mark = new DifferenceMark(
+                            parts.store().snapshots(occasion.seen()).group(),
+                            verdict.of().orElseThrow());
+                    if (differing.isPresent()) {
+                        mark.write();
+                    } else {
+                        mark.delete();
+                    }
+                    return it -> new State(it.hasProof(), it.unmarked(), it.markedAt(), differing);
+                });
+    }
+
+    /** Waits for a snapshot that is being saved, because it needs a mark, too. */
+    private Optional<Work<State>> dueForSnapshots(State state, Occasion occasion) {
         return state.unmarked()
-                .filter(proof -> parts.settings().snapshots().location().isPresent())
                 .filter(proof -> occasion.stateOf(SnapshotJob.State.class)
                         .filter(SnapshotJob.State::missing)
                         .isEmpty())
@@ -79,8 +111,8 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
         snapshots
                 .markSuspect(proof.of().orElseThrow(), agreedAt)
                 .forEach(id -> log.warn("marked snapshot {} as suspect, because {}", id, Provenance.WHY_SUSPECT));
-        new DifferenceMark(snapshots.group(), proof.of().orElseThrow()).write();
+
         Instant now = parts.clock().instant();
-        return state -> new State(state.hasProof(), Optional.empty(), now);
+        return state -> new State(state.hasProof(), Optional.empty(), now, state.member());
     }
 }

@@ -3,7 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.model.DataDirectory;
 import java.io.IOException;
 
-/** The file in the store that tells a restore on another node that a member's data was proven to differ. It is never deleted. */
+/** The file in the store that tells a restore on another node that a member's data differs. */
 public record DifferenceMark(StoredGroup group, DataDirectory.Identity of) {
     public boolean exists() throws IOException {
         return group.store().has(name());
@@ -11,6 +11,10 @@ public record DifferenceMark(StoredGroup group, DataDirectory.Identity of) {
 
     public void write() throws IOException {
         group.store().writeText(name(), "the data of member " + of.member() + " differs from that of the majority\n");
+    }
+
+    public void delete() throws IOException {
+        group.store().delete(name());
     }
 
     /** Earlier versions do not look there. */

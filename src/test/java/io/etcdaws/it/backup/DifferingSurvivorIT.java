@@ -28,11 +28,12 @@ class DifferingSurvivorIT extends RestoringTest {
         healthy.get(0).run("snapshot", "save").succeeded();
         live.awaitWitnesses(sick);
         WrongValue.plant(sick);
-        Awaitility.await("the proof").until(() -> Files.exists(directory.resolve("store/@differs")));
+        Awaitility.await("the verdict").until(() -> Files.exists(directory.resolve("store/@differs")));
         for (LabNode node : live.running()) {
             node.machine().periodic().disable();
             node.machine().periodic().kill();
         }
+        Processes.run("rm -r " + directory.resolve("store/@differs")); // As if the process had not got that far.
         sick.etcdctl("put", "k", "unsaved").succeeded();
         healthy.forEach(live::terminate);
         live.group().cloud().setDesired(2);
