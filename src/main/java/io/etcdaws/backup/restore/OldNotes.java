@@ -30,6 +30,7 @@ record OldNotes(Path directory) {
         boolean placed = Files.exists(data) && !Files.exists(data.resolve("member"));
         return Optional.of(new RestoreRecord(
                 (placed ? present : prepared).orElseThrow(RecordFile.Damaged::new),
+                Optional.empty(),
                 request(),
                 note("goes-back").isPresent(),
                 note("lost-at").flatMap(RevisionLimit::parse),

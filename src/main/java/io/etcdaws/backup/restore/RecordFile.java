@@ -67,6 +67,7 @@ record RecordFile(Path directory) {
         };
         return new RestoreRecord(
                 field.apply("cluster").map(ClusterId::parseHex).orElseThrow(Damaged::new),
+                field.apply("checksum").map(Long::parseLong),
                 field.apply("request")
                         .map(exact -> new RequestedData(
                                 exact,
@@ -81,6 +82,7 @@ record RecordFile(Path directory) {
     void write(RestoreRecord record) throws IOException {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("cluster", record.cluster());
+        record.checksum().ifPresent(it -> fields.put("checksum", it));
         record.request().ifPresent(request -> {
             fields.put("request", request.exact());
             fields.put("typed", request.typed());

@@ -17,8 +17,11 @@ import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.OldDatabases;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -31,6 +34,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** etcd's data on this node while a snapshot is restored: the new data is made beside the old, so that only renames are left. */
 final class RestoredData {
@@ -49,6 +53,7 @@ final class RestoredData {
     private final OldNotes oldNotes;
 
     private boolean created;
+    private Optional<ClusterId> verified = Optional.empty();
 
     RestoredData(Path directory, ReplaceableData etcdData) {
         this.directory = directory.toAbsolutePath().normalize();
@@ -103,10 +108,38 @@ final class RestoredData {
             Optional<Duration> sincePlaced = record.flatMap(it -> it.stage() instanceof RestoreRecord.Placing placing
                     ? Optional.of(placing.age(machine.now(), machine.boot()))
                     : Optional.empty());
-            return new Traces(record, false, prepared, present, sincePlaced);
+            return new Traces(record, false, ifIntact(prepared, record), present, sincePlaced);
         } catch (RecordFile.Damaged e) {
-            return new Traces(Optional.empty(), true, prepared, present, Optional.empty());
+            return new Traces(Optional.empty(), true, ifIntact(prepared, Optional.empty()), present, Optional.empty());
         }
+    }
+
+    /** etcd has no checksum of its values, and would serve wrong ones. */
+    private Optional<ClusterId> ifIntact(Optional<ClusterId> prepared, Optional<RestoreRecord> record)
+            throws IOException {
+        if (prepared.isEmpty() || prepared.equals(verified)) {
+            return prepared;
+        }
+        Optional<Long> expected = record.flatMap(RestoreRecord::checksum);
+        boolean intact = databaseIn(preparedDirectory()).toFile().length() > 0
+                && (expected.isEmpty() || expected.get() == checksumIn(preparedDirectory()));
+        verified = intact ? prepared : Optional.empty();
+        return verified;
+    }
+
+    private static long checksumIn(Path dataDirectory) throws IOException {
+        CRC32 crc = new CRC32();
+        try (FileChannel database = FileChannel.open(databaseIn(dataDirectory))) {
+            ByteBuffer part = ByteBuffer.allocate(64 * LimitedFile.KIB);
+            while (database.read(part.clear()) >= 0) {
+                crc.update(part.flip());
+            }
+        }
+        return crc.getValue();
+    }
+
+    private static Path databaseIn(Path dataDirectory) {
+        return dataDirectory.resolve("member").resolve(DATABASE);
     }
 
     /** The restore itself writes etcd's files, so their times say nothing. */
@@ -126,6 +159,7 @@ final class RestoredData {
                 clusterIn(plan.directory())
                         .orElseThrow(() ->
                                 new IOException("the restored data in " + plan.directory() + " has no cluster id")),
+                Optional.of(checksumIn(plan.directory())),
                 Optional.of(course.request()),
                 plan.choice().intent().terms().goesBack()
                         || !course.call().until().isLatest(),
@@ -144,7 +178,7 @@ final class RestoredData {
     }
 
     private Optional<ClusterId> clusterIn(Path dataDirectory) {
-        return clusterOf(dataDirectory.resolve("member").resolve(DATABASE));
+        return clusterOf(databaseIn(dataDirectory));
     }
 
     Optional<ClusterId> clusterOf(Path database) {
@@ -158,7 +192,7 @@ final class RestoredData {
     }
 
     Path presentDatabase() {
-        return directory.resolve("member").resolve(DATABASE);
+        return databaseIn(directory);
     }
 
     List<Path> oldDatabases() throws IOException {

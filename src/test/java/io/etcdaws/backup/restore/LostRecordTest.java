@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore goes on although its record, or an answer of AWS, does not tell the truth. */
 class LostRecordTest {
@@ -150,5 +153,19 @@ class LostRecordTest {
         assertTrue(failure.problem().text().contains("This node sees no cluster that serves"), failure::toString);
         assertEquals(
                 Optional.of(Samples.CLUSTER), node.data.inspect().directory().cluster());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void preparedDataThatWasDamagedMeanwhileIsPreparedAgain(boolean isEmptied) throws Exception {
+        NodeWithKeys node = interrupted(Command.LAST_SNAPSHOT, true);
+        Path database = node.directory.resolve("restoring/data/member/snap/db");
+        String content = Files.readString(database, StandardCharsets.ISO_8859_1);
+        Files.writeString(database, isEmptied ? "" : content.replace("v19", "vXX"), StandardCharsets.ISO_8859_1);
+
+        Command.LAST_SNAPSHOT.runOn(node, true);
+
+        node.assertServes(20);
+        assertFalse(node.said.contains("Finishing"), node.said);
     }
 }

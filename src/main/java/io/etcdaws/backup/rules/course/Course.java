@@ -91,6 +91,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         return new RestoreRecord(
                 cluster,
                 Optional.empty(),
+                Optional.empty(),
                 !call.until().isLatest(),
                 Optional.empty(),
                 Optional.empty(),

@@ -12,12 +12,14 @@ import java.util.Optional;
  * What a restore on this node has set out to do. It is on the disk before each step that it names.
  *
  * @param cluster the new one
+ * @param checksum of the prepared database; empty if an earlier version has prepared it, or if the record was lost
  * @param request empty if the record was lost, and made again from the group's tag
  * @param ownLimit the newest data that this node may give up. It applies only here, so the tag does not have it
  * @param kept the name of the directory that the old data gets, or has got
  */
 public record RestoreRecord(
         ClusterId cluster,
+        Optional<Long> checksum,
         Optional<RequestedData> request,
         boolean goesBack,
         Optional<RevisionLimit> ownLimit,
@@ -44,11 +46,11 @@ public record RestoreRecord(
     public record Cancelling(Optional<ClusterId> old) implements Stage {}
 
     public RestoreRecord at(Stage next) {
-        return new RestoreRecord(cluster, request, goesBack, ownLimit, kept, next);
+        return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, kept, next);
     }
 
     public RestoreRecord keeping(String name) {
-        return new RestoreRecord(cluster, request, goesBack, ownLimit, Optional.of(name), stage);
+        return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, Optional.of(name), stage);
     }
 
     /** Whether this restore began to go back in time for such a command. */
