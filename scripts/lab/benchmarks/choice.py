@@ -9,8 +9,8 @@ from statistics import median
 
 from benchmarks.changes import Run
 from benchmarks.lab import Lab, javas
-from benchmarks.rows import Row, spread
-from support import JAR, ROOT, run
+from benchmarks.rows import Row, measure, spread
+from support import JAR, LAUNCHER, ROOT, run
 
 NAME = "%Y-%m-%dT%H%M%S%z"
 MEMBERS = [{"name": f"i-{number:017x}", "peerUrl": f"http://127.0.9.{number}:2380"} for number in (1, 2, 3)]
@@ -37,10 +37,12 @@ def choice(lab: Lab, options: argparse.Namespace) -> list[Row]:
         cluster = Run(lab, node, 1000)
         cluster.record(recording=True)
         add_earlier_snapshots(cluster.home / "store", snapshots)
+        listing = measure([str(LAUNCHER), "snapshot", "list", "--output", "json"], lab.environment(node, javas()[1], **cluster.settings))
         took, memory = cluster.restore()
         shutil.rmtree(cluster.home)
         rows += [
             Row(f"choice among {snapshots:,} snapshots", snapshots / 1440, median(times), "s", spread(times)),
             Row("the whole restore, until the first write", 10 + snapshots / 1440, took, "s", f"{memory:.0f} MB"),
+            Row("snapshot list", 5 + snapshots / 1440, listing.wall, "s", f"{listing.resident:.0f} MB"),
         ]
     return rows
