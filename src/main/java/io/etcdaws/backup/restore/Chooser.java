@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +46,13 @@ final class Chooser {
      * Where the data is.
      *
      * @param otherGroup whose backup it is, unless it is that of this node's group
-     * @param faults those of the stores so far
+     * @param hasStoreFault whether a store has failed so far
      */
     record Places(
             Optional<BackupInventory> backup,
             Optional<String> otherGroup,
             Optional<NodeData> nodes,
-            Supplier<List<Finding.StoreFault>> faults) {}
+            BooleanSupplier hasStoreFault) {}
 
     private final RestorePorts ports;
     private final Workspace workspace;
@@ -161,7 +161,9 @@ final class Chooser {
             for (Candidate snapshot : ranking.toContinue()) {
                 readChanges(snapshot, ranking);
             }
-            choice = Choice.of(intent, inventory.with(places.faults().get()));
+            choice = Choice.of(
+                    intent,
+                    places.hasStoreFault().getAsBoolean() ? inventory.with(new Finding.StoreFault()) : inventory);
         }
         return choice;
     }

@@ -1,7 +1,6 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.namespace.Obstacle;
-import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -35,8 +34,8 @@ final class PatientStore implements SnapshotStore {
         this.operator = operator;
     }
 
-    Optional<Finding.StoreFault> fault() {
-        return failed ? Optional.of(new Finding.StoreFault(gaveUp)) : Optional.empty();
+    boolean hasFailed() {
+        return failed;
     }
 
     private <T> T patiently(Retry.Attempt<T, IOException> call) throws IOException {

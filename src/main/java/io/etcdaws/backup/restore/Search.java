@@ -4,7 +4,6 @@ import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.BackupLoss;
-import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.FromStandardInput;
 import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.rules.restore.Loss;
@@ -70,8 +69,8 @@ final class Search {
         return patient;
     }
 
-    private List<Finding.StoreFault> faults() {
-        return stores.stream().flatMap(it -> it.fault().stream()).toList();
+    private boolean hasStoreFault() {
+        return stores.stream().anyMatch(PatientStore::hasFailed);
     }
 
     /** In the backup of the group, and on its nodes. */
@@ -121,7 +120,8 @@ final class Search {
     }
 
     private Chooser.Places placesOf(Optional<Backup> backup, NodeData nodes) {
-        return new Chooser.Places(backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes), this::faults);
+        return new Chooser.Places(
+                backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes), this::hasStoreFault);
     }
 
     /** In a file, in standard input, or at a URL: of a file, of a group, or of a location that holds one group. */
@@ -135,7 +135,7 @@ final class Search {
                     ports,
                     workspace,
                     new Intent.Named(file.get().candidate(), terms),
-                    new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::faults),
+                    new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
                     List.of(file.get()));
         }
         StoredGroup group = url.orElseThrow().group();
@@ -152,7 +152,7 @@ final class Search {
                         Optional.of(new BackupInventory(backup)),
                         Optional.of(group.name()),
                         Optional.empty(),
-                        this::faults),
+                        this::hasStoreFault),
                 List.of());
         chooser.add(lostFiles(terms, Optional.empty()));
         return chooser;
@@ -165,9 +165,7 @@ final class Search {
             return backup.resolve(
                     request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
         } catch (CommandFailed e) {
-            throw faults().stream().anyMatch(Finding.StoreFault::passing)
-                    ? new CommandFailed(e.exitCode(), e.problem().text(), Refusal.toRepeat(again))
-                    : e;
+            throw hasStoreFault() ? new CommandFailed(e.exitCode(), e.problem().text(), Refusal.toRepeat(again)) : e;
         }
     }
 

@@ -87,4 +87,14 @@ class DifferingDataTest {
 
         node.assertServes(35);
     }
+
+    @Test
+    void itIsNotOfferedWhileTheStoreMayHaveGoodData() throws Exception {
+        NodeWithKeys node = nodeWith(BackupCase.STORE_IS_DOWN);
+
+        CommandFailed refusal = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
+
+        assertEquals(LATEST, Advised.by(refusal));
+        assertTrue(refusal.problem().text().contains("the store does not answer"), refusal::toString);
+    }
 }

@@ -29,6 +29,8 @@ class StoreFaultTest {
     @TempDir
     Path directory = Path.of("unset");
 
+    private boolean isDenied;
+
     private final FakeClock clock = new FakeClock();
 
     /** The calls are a regular expression for a method and a name. A download fails before its last bytes. */
@@ -37,7 +39,8 @@ class StoreFaultTest {
         Instant end = clock.now.plus(time);
         FaultyStore.Step check = call -> {
             if (call.matches(calls) && clock.now.isBefore(end)) {
-                throw new IOException("HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", true, null));
+                throw new IOException(
+                        "HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", !isDenied, null));
             }
         };
         return new NodeWithKeys(directory, false, (SnapshotStore) Proxy.newProxyInstance(
@@ -76,7 +79,12 @@ class StoreFaultTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"list.* @changes.*, 30", "list.* @changes.*, 25", "read .*122000Z.db.gz, 30", "read .*122000Z.db.gz, 25"
+    @CsvSource({
+        "list.* @changes.*, 30",
+        "list.* @changes.*, 25",
+        "read .*122000Z.db.gz, 30",
+        "read .*122000Z.db.gz, 25",
+        "open .*json, 30"
     })
     void theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(String calls, long revision) throws Exception {
         NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofHours(1));
@@ -96,5 +104,12 @@ class StoreFaultTest {
         restore(node, Advised.by(assertThrows(CommandFailed.class, () -> restore(node, LATEST))));
 
         node.assertServes(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"open .*db.gz", "open .*json", "list.*"})
+    void aDeniedCallGetsNoAdviceThatOutlastsIt(String calls) throws Exception {
+        isDenied = true;
+        theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(calls, 30);
     }
 }

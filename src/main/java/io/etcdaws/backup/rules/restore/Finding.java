@@ -89,12 +89,8 @@ public sealed interface Finding
     /** A place that may have any data, such as a bucket that does not answer. The reason continues "etcd-aws". */
     record Unexamined(String why) implements Finding {}
 
-    /**
-     * The store has not handed out all that it has, so a later command may find better data. Other findings say what is missing.
-     *
-     * @param passing whether such a fault ends by itself, unlike a missing permission
-     */
-    record StoreFault(boolean passing) implements Finding {}
+    /** The store has not handed out all that it has, so a later command may find better data. Other findings say what is missing. */
+    record StoreFault() implements Finding {}
 
     /** Something that cannot be used, but hides no newer data. */
     record Skipped(String why) implements Finding {}

@@ -113,6 +113,10 @@ public final class Inventory {
                 .findFirst();
     }
 
+    boolean hasStoreFault() {
+        return byKind.containsKey(Finding.StoreFault.class);
+    }
+
     public long highestRevision() {
         return candidates().mapToLong(it -> it.version().revision()).max().orElse(0);
     }

@@ -117,7 +117,11 @@ final class Losses {
                 toTry(hidden));
     }
 
+    /** A data file lacks the recorded changes, so it is no answer to a fault of the store. */
     Fix toTry(Finding.Hidden hidden) {
+        if (inventory.hasStoreFault()) {
+            return Fix.NONE;
+        }
         return hidden.dataUrl()
                 .map(url -> Fix.of(
                         "try the data file of that snapshot",

@@ -19,8 +19,8 @@ public record Refusal(Cause cause, Problem problem, Optional<Candidate> offered)
         LOSS
     }
 
-    /** The advice while the store has a fault that ends by itself. Any other data would lose more than is necessary. */
+    /** The advice while the store has a fault. Any other data would lose more than is necessary. */
     public static Fix toRepeat(RestoreCall command) {
-        return Fix.of("when the store answers again, run", command);
+        return Fix.of("name other data only if the store cannot be repaired. When it works again, run", command);
     }
 }

@@ -58,7 +58,7 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                     prefix + again().verb() + " the best data that can be read when you run this. At present, that is "
                             + best.get(),
                     again().acceptingLoss(true));
-        } else if (best.filter(this::mayBeOutdoneSoon).isPresent()) {
+        } else if (ranking.inventory().hasStoreFault() && best.stream().allMatch(this::mayBeOutdoneSoon)) {
             advice = Refusal.toRepeat(again());
             best = Optional.empty();
         }
@@ -78,7 +78,7 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
     private boolean isBestThatCanBeRead(Candidate data) {
         if (!(ranking.intent() instanceof Intent.Latest)
                 || (again().isLatest() && again().replace())
-                || ranking.inventory().all(Finding.StoreFault.class).findAny().isEmpty()) {
+                || !ranking.inventory().hasStoreFault()) {
             return false;
         }
         Terms accepting = Terms.unattended(again().acceptingLoss(true));
@@ -91,9 +91,7 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
     /** The command for another node, and that for the data that the operator has named, lose nothing because of the store. */
     private boolean mayBeOutdoneSoon(Candidate data) {
         boolean isNamed = ranking.intent() instanceof Intent.Named && ranking.takes(data);
-        return data.kind() != Kind.OUT_OF_REACH
-                && !isNamed
-                && ranking.inventory().all(Finding.StoreFault.class).anyMatch(Finding.StoreFault::passing);
+        return data.kind() != Kind.OUT_OF_REACH && !isNamed;
     }
 
     private Fix offer(String prefix, Candidate data) {
@@ -121,7 +119,7 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                 reasons.add(new Loss(Need.OTHER_DATA, "this node cannot fetch " + data));
             }
         }
-        if (reasons.isEmpty()) {
+        if (reasons.isEmpty() || inventory.hasStoreFault()) {
             Fix toTry = inventory
                     .all(Finding.Hidden.class)
                     .findFirst()
