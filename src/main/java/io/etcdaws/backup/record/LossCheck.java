@@ -26,12 +26,13 @@ final class LossCheck {
     }
 
     /**
-     * The first revision up to the saved one that a restore cannot reach; empty if all is well. It usually reads one description, and lists
+     * The first revision up to the saved one that a restore cannot reach; empty if all is well. It usually looks at one snapshot, and lists
      * only the files since the last check, if there are any.
      */
     OptionalLong firstLost(long saved) throws IOException {
         boolean asBefore = base.isPresent()
                 && snapshots.readable(base.get().id()).isPresent()
+                && snapshots.hasData(base.get().id())
                 // From one revision earlier, so that the last file that was checked must still be there.
                 && (saved == checked
                         || reachedFrom(Math.max(base.get().revision(), checked - 1), files::visitRecentAfter) >= saved);

@@ -152,6 +152,16 @@ public final class Snapshots {
         return ids(store.list(prefix, (name, failure) -> {}), DATA::equals).collect(Collectors.toSet());
     }
 
+    /** Whether the store hands out the data file of a snapshot. */
+    public boolean hasData(SnapshotId id) {
+        try {
+            store.tryToRead(prefix + id + DATA);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     public String urlOfData(SnapshotId id) {
         return store + "/" + prefix + id + DATA;
     }

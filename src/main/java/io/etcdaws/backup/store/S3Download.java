@@ -55,6 +55,15 @@ final class S3Download extends BulkInputStream {
                         .thenCompose(answer -> collect(answer, spare)));
     }
 
+    static void firstByte(S3Bucket bucket, String key) throws IOException {
+        bucket.callSmall(
+                "s3:GetObject",
+                s3 -> s3.getObject(
+                                it -> it.bucket(bucket.name()).key(key).range("bytes=0-0"),
+                                AsyncResponseTransformer.<GetObjectResponse>toPublisher())
+                        .thenCompose(answer -> collect(answer, ByteBuffer.allocate(0))));
+    }
+
     /** Two buffers take turns, because new ones for each part would keep the garbage collector busy. */
     private static CompletableFuture<Part> collect(ResponsePublisher<GetObjectResponse> answer, ByteBuffer spare) {
         List<ByteBuffer> pieces = new ArrayList<>();

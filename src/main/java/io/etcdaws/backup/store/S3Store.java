@@ -145,6 +145,11 @@ public final class S3Store implements SnapshotStore {
     }
 
     @Override
+    public void tryToRead(String name) throws IOException {
+        S3Download.firstByte(bucket, prefix + name);
+    }
+
+    @Override
     public Upload create(String name) {
         return new S3Upload(bucket, prefix + name);
     }

@@ -72,6 +72,11 @@ public interface SnapshotStore extends AutoCloseable {
      */
     InputStream open(String name) throws IOException;
 
+    /** Fails unless a file can be opened. In S3, that costs less than a listing. */
+    default void tryToRead(String name) throws IOException {
+        open(name).close();
+    }
+
     /** Starts to write a file, which nobody sees before {@link Upload#commit}. */
     Upload create(String name) throws IOException;
 

@@ -560,4 +560,15 @@ class S3StoreTest {
                     "s3://bucket/etcd/group/", Snapshots.of(parent, "group").toString());
         }
     }
+
+    @Test
+    void findsAVanishedFileWithoutAListingOrADownload() throws IOException {
+        store.tryToRead("a");
+        assertEquals(
+                List.of(Optional.of("bytes=0-0")),
+                server.requests().stream().map(it -> it.header("Range")).toList());
+
+        fail("Get", 1, error(404, "NoSuchKey", "The specified key does not exist."));
+        assertThrows(IOException.class, () -> store.tryToRead("a"));
+    }
 }

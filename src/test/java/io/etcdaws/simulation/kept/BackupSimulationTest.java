@@ -74,4 +74,23 @@ final class BackupSimulationTest {
     private static KeptSchedule withDefaultIntervals() {
         return KeptSchedule.of(1, 1, Version.V3_5, 300_000, Option.RECORDING, Option.RARE_SNAPSHOTS);
     }
+
+    @Test
+    void aSnapshotWhoseDataFileVanishesIsSavedAgain() {
+        KeptSchedule.of(
+                        1530320604838796113L,
+                        3,
+                        Version.V3_5_OLD,
+                        120_000,
+                        Option.HOOKS,
+                        Option.ADDRESSES_REUSED,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RARE_SNAPSHOTS)
+                .at(3_544, Kind.FULL_DATABASE, 1, 36)
+                .at(30_177, Kind.CRASH_AT_STORE, 1, 36)
+                .at(42_784, Kind.INTERRUPT_AND_RETIRE, 2, 5)
+                .at(84_948, Kind.LOSE_FILE, 1, 36)
+                .assertReaches("loses .*db.gz", "has .*db.gz");
+    }
 }
