@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WatchProgressTest {
     @ParameterizedTest
     @CsvSource({
-        "5, 31, 31, true",
-        "5, 30, 600, false", // It has just begun.
-        "5, 600, 30, false", // The cluster was idle until just now.
+        "5, 21, 21, true",
+        "5, 20, 600, false", // It has just begun.
+        "5, 600, 20, false", // The cluster was idle until just now.
         "6, 600, 600, false" // It catches up.
     })
     void stallsOnlyIfItLacksChangesAndSendsNone(long received, long seconds, long lackingFor, boolean stalled) {
