@@ -16,6 +16,7 @@ import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +36,12 @@ class DocumentationTest {
     private static final Pattern METRIC = Pattern.compile("# TYPE etcd_aws_(\\w+) ");
     private static final Pattern RULE = Pattern.compile("(?m)^\\d+\\. <a name=\"([a-z-]+)\">");
     private static final Pattern VARIABLE = Pattern.compile("`(ETCD_AWS_\\w+)`");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern REFERENCE =
+            Pattern.compile("(?:[\"']([A-Z][^\"']*)[\"'] in )?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
+    private static final Pattern SOURCE_NAME = Pattern.compile("[\\w-]+(\\.(java|conf|yaml|tf|sh|service))?");
+    private static final Path MANUAL = Path.of("docs");
+    private static final Path NAMED_PLACES = Path.of("src/test/resources/released/manual-links.txt");
 
     @Test
     void explainsEveryMetric() throws IOException {
@@ -97,8 +105,82 @@ class DocumentationTest {
                         .toList());
     }
 
+    @Test
+    void listsEveryPageInTheIndex() throws IOException {
+        assertExplained(
+                "README.md",
+                filesIn(MANUAL).stream()
+                        .map(file -> MANUAL.relativize(file).toString())
+                        .filter(page -> page.endsWith(".md") && !page.equals("README.md"))
+                        .map(page -> Pattern.quote("](" + page + ")")));
+    }
+
+    @Test
+    void keepsEveryPlaceThatAMessageHasNamed() throws IOException {
+        Set<String> lost = new TreeSet<>(Files.readAllLines(NAMED_PLACES));
+        for (Path file : filesIn(MANUAL)) {
+            String page = MANUAL.relativize(file).toString();
+            if (page.endsWith(".md")) {
+                lost.remove(page);
+                found(HEADING, read(page)).forEach(heading -> lost.remove(link(page, heading)));
+            }
+        }
+
+        assertEquals(Set.of(), lost);
+    }
+
+    @Test
+    void recordsEveryPlaceThatAMessageNames() throws IOException {
+        Set<String> named = new TreeSet<>();
+        for (String source : List.of(
+                "src/main/java",
+                "application.conf",
+                "cloudformation",
+                "monitoring",
+                "terraform",
+                "scripts/compatibility",
+                "scripts/node",
+                "scripts/operator")) {
+            for (Path file : filesIn(Path.of(source))) {
+                if (SOURCE_NAME.matcher(file.toFile().getName()).matches()) {
+                    placesNamedIn(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .forEach(named::add);
+                }
+            }
+        }
+        assertFalse(named.isEmpty());
+
+        Files.readAllLines(NAMED_PLACES).forEach(named::remove);
+        assertEquals(Set.of(), named, "add these lines to " + NAMED_PLACES);
+    }
+
+    /** A message can span several string literals, or several lines of YAML. Javadoc does not count. */
+    private static Stream<String> placesNamedIn(String source) {
+        if (!source.contains("docs/")) {
+            return Stream.empty();
+        }
+        String text = source.replaceAll("(?s)/\\*\\*\\s.*?\\*/", "")
+                .replaceAll("\"\\s+\\+ \"|\\\\", "")
+                .replaceAll("\\s+(# )?", " ");
+        return REFERENCE
+                .matcher(text)
+                .results()
+                .map(it -> it.group(1) == null ? it.group(2) : link(it.group(2), it.group(1)));
+    }
+
+    private static String link(String page, String heading) {
+        return page + "#"
+                + heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
     private static String read(String page) throws IOException {
-        return Files.readString(Path.of("docs", page));
+        return Files.readString(MANUAL.resolve(page));
     }
 
     private static Stream<String> found(Pattern pattern, String text) {
