@@ -13,6 +13,8 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -250,12 +252,12 @@ public final class Backup {
                     && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
             throw new CommandFailed(
                     tooEarly ? ExitCode.CONFIGURATION : ExitCode.REFUSED,
-                    e.getMessage()
-                            + catalog()
-                                    .problem()
-                                    .map(it -> ". Note that etcd-aws " + it.getMessage())
-                                    .orElse("")
-                            + ". Nothing was changed",
+                    Wording.of(e.getMessage()
+                                    + catalog()
+                                            .problem()
+                                            .map(it -> ". Note that etcd-aws " + it.getMessage())
+                                            .orElse(""))
+                            .plus(Unchanged.SENTENCE),
                     e.nearest().stream()
                             .map(it -> Fix.of(
                                     "if you mean the state " + it.side() + " that time in cluster "

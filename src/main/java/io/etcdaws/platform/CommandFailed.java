@@ -2,6 +2,7 @@ package io.etcdaws.platform;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 
 /** A command ended before it was done. The problem says why and what to do. */
 public class CommandFailed extends Exception implements Problem.Source {
@@ -16,6 +17,14 @@ public class CommandFailed extends Exception implements Problem.Source {
 
     public CommandFailed(ExitCode exitCode, String text, Fix fix) {
         this(exitCode, new Problem(text, fix));
+    }
+
+    public CommandFailed(ExitCode exitCode, Wording wording, Fix fix) {
+        this(exitCode, new Problem(wording, fix));
+    }
+
+    public CommandFailed(ExitCode exitCode, Wording wording) {
+        this(exitCode, Problem.of(wording));
     }
 
     /** For a failure that needs no command. */

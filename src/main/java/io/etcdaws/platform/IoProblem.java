@@ -2,14 +2,24 @@ package io.etcdaws.platform;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import java.io.IOException;
 
-/** A failure of a file, a store or a program that knows its fix. */
+/** A failure of a file, a store or a program that knows its fix, or whose wording a caller may adapt. */
 public final class IoProblem extends IOException implements Problem.Source {
     private final transient Problem problem;
 
     public IoProblem(String text, Fix fix) {
         this(new Problem(text, fix));
+    }
+
+    public IoProblem(Wording wording) {
+        this(Problem.of(wording));
+    }
+
+    public IoProblem(Wording wording, Exception cause) {
+        this(wording);
+        initCause(cause);
     }
 
     public IoProblem(Problem problem) {

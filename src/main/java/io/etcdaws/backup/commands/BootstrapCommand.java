@@ -73,8 +73,14 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                             plan.restore().run().isPresent()));
         } catch (RefusedChoice e) {
             RestoreCall call = plan.restore().request().call();
-            throw e.offered().isEmpty() ? e : withWayOn(e, call);
+            throw reworded(e.offered().isEmpty() ? e : withWayOn(e, call));
+        } catch (CommandFailed e) {
+            throw reworded(e);
         }
+    }
+
+    private static CommandFailed reworded(CommandFailed failure) {
+        return new CommandFailed(failure.exitCode(), FirstRestore.reworded(failure.problem()));
     }
 
     /** A stack terminates this node, so the advice must work elsewhere. */
@@ -88,6 +94,6 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                                 + (call.acceptsLoss()
                                         ? ""
                                         : ". If files are only missing, RestoreAcceptDataLoss (bootstrap.accept-data-loss) is enough"));
-        return new CommandFailed(refusal.exitCode(), refusal.problem().text(), export);
+        return new CommandFailed(refusal.exitCode(), refusal.problem().wording(), export);
     }
 }

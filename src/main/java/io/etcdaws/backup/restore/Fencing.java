@@ -16,6 +16,8 @@ import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -78,7 +80,7 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
                     new Problem(
                             "a node can still start the old cluster. Gave up waiting for " + open,
                             Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD)
-                                    .then("then run this command again")));
+                                    .then(Wording.of(Rerun.THEN))));
         }
     }
 

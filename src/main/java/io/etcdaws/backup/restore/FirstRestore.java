@@ -52,7 +52,9 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
                     if (++failures == ATTEMPTS || isOver(waited)) {
                         throw e;
                     }
-                    ports.operator().warn("The first attempt has failed: " + e.getMessage());
+                    ports.operator()
+                            .warn("The first attempt has failed: "
+                                    + (e instanceof Problem.Source it ? reworded(it.problem()) : e.getMessage()));
                 }
             } else if (isOver(waited)) {
                 throw new CommandFailed(
@@ -62,6 +64,11 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
             }
             ports.machine().sleep(PAUSE);
         }
+    }
+
+    /** This restore is one step of {@code setup}, and has none of the options of a typed restore. */
+    public static Problem reworded(Problem failure) {
+        return failure.reworded(it -> it.aboutOneStep().withoutOptions());
     }
 
     public String describe(NewGroup.Step step) {

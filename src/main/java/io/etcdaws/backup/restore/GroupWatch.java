@@ -9,6 +9,9 @@ import io.etcdaws.membership.rules.UnknownFormat;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.time.Duration;
@@ -38,7 +41,11 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
 
     static void requireUnchanged(Optional<String> news) throws CommandFailed {
         if (news.isPresent()) {
-            throw new CommandFailed(ExitCode.REFUSED, news.get() + ". Nothing was changed. Run this command again");
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    Wording.of(news.get())
+                            .plus(Unchanged.SENTENCE)
+                            .plus(new Rerun(". Run this command again", ". The recovery tries again")));
         }
     }
 

@@ -12,6 +12,9 @@ import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -166,10 +169,12 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
             if (denied.isPresent()) {
                 throw new CommandFailed(
                         ExitCode.CONFIGURATION,
-                        source.candidate().description()
-                                + " has authentication turned on, and an etcd with a copy of it refuses this node: "
-                                + denied.get()
-                                + ". Nothing was changed. Give all nodes the login of a user who has the root role in that data, then run this command again");
+                        Wording.of(source.candidate().description()
+                                        + " has authentication turned on, and an etcd with a copy of it refuses this node: "
+                                        + denied.get())
+                                .plus(Unchanged.SENTENCE)
+                                .plus(". Give all nodes the login of a user who has the root role in that data, ")
+                                .plus(Rerun.THEN));
             }
             return "The etcd of this node has served a copy of this data";
         } catch (Drill.Skipped e) {

@@ -24,6 +24,8 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
@@ -372,7 +374,7 @@ public final class Restore implements Closeable {
                             "etcd does not serve the restored data",
                             Fix.of("if its unit does not run, start it", ToolCommand.START_ETCD)
                                     .then("otherwise see its log", ToolCommand.LOG_OF_ETCD)
-                                    .then("then run this command again")));
+                                    .then(Wording.of(Rerun.THEN))));
             seen = group.observe();
         }
         endOldAlarms(restored, seen);

@@ -165,7 +165,7 @@ final class Search {
             return backup.resolve(
                     request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
         } catch (CommandFailed e) {
-            throw hasStoreFault() ? new CommandFailed(e.exitCode(), e.problem().text(), Refusal.toRepeat(again)) : e;
+            throw hasStoreFault() ? new CommandFailed(e.exitCode(), e.problem().wording(), Refusal.toRepeat(again)) : e;
         }
     }
 

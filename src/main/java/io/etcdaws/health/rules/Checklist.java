@@ -6,7 +6,6 @@ import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ShellCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,8 +72,9 @@ final class Checklist {
         }
         boolean needsOtherRestore = conditions.stream()
                 .filter(it -> it.kind() == Condition.Kind.RECOVERY_WAITS)
-                .flatMap(it -> it.fix().commands().stream().map(ShellCommand::words))
-                .anyMatch(words -> words.contains("restore") && !words.equals(OwnCommand.RESTORE_LATEST.words()));
+                .flatMap(it -> it.fix().commands().stream())
+                .anyMatch(it -> OwnCommand.isNamed(it, "snapshot restore")
+                        && !it.words().equals(OwnCommand.RESTORE_LATEST.words()));
         return Optional.of(FOLLOW_RECOVERY).filter(any -> needsOtherRestore && onlyRestoresHere(fix));
     }
 

@@ -27,6 +27,8 @@ import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.AddOption;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -261,16 +263,18 @@ public final class Restoring {
 
     private static Optional<Refuse> mayStillServe(FoundClusters found, Observation observation) {
         if (found.serves()) {
-            return Optional.of(refuse(
-                    "to go back in time and lose all later writes, add --replace",
-                    "the group's cluster serves with quorum, so nothing needs to be restored"));
+            return Optional.of(new Refuse(
+                    Fix.of(Wording.of(new AddOption("to go back in time and lose all later writes, add --replace"))),
+                    Rule.RESTORE_SNAPSHOT.because(
+                            "the group's cluster serves with quorum, so nothing needs to be restored")));
         }
         if (ClusterFinder.findApartFromAlarm(observation).serves()) {
             return Optional.of(new Refuse(
                     Fix.of(
                                     "periodic mode rebuilds the member whose data differs, and ends the alarm. See how far it is",
                                     OwnCommand.DOCTOR)
-                            .then("to replace the cluster and lose all later writes, add --replace"),
+                            .then(Wording.of(
+                                    new AddOption("to replace the cluster and lose all later writes, add --replace"))),
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving")));
         }

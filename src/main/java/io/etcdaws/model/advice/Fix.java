@@ -20,7 +20,11 @@ public record Fix(List<Step> steps) {
      *
      * @param on the instance to run the command on, unless it is this one
      */
-    public record Step(String text, Optional<ShellCommand> command, Optional<InstanceId> on) {}
+    public record Step(Wording wording, Optional<ShellCommand> command, Optional<InstanceId> on) {
+        public String text() {
+            return wording.toString();
+        }
+    }
 
     /**
      * A step as JSON shows it.
@@ -34,6 +38,10 @@ public record Fix(List<Step> steps) {
             @Nullable List<String> words,
             @Nullable String on) {}
 
+    public static Fix of(Wording wording) {
+        return new Fix(List.of(new Step(wording, Optional.empty(), Optional.empty())));
+    }
+
     public static Fix of(String text) {
         return NONE.then(text);
     }
@@ -44,25 +52,29 @@ public record Fix(List<Step> steps) {
 
     /** For a command that must run on another instance. */
     public static Fix on(InstanceId instance, String text, ShellCommand command) {
-        return new Fix(List.of(new Step(text, Optional.of(command), Optional.of(instance))));
+        return new Fix(List.of(new Step(Wording.of(text), Optional.of(command), Optional.of(instance))));
     }
 
     /** Reads what another process has shown. */
     public static Fix from(List<Shown> shown) {
         return new Fix(shown.stream()
                 .map(it -> new Step(
-                        it.text(),
+                        Wording.of(it.text()),
                         Optional.ofNullable(it.words()).map(Words::new),
                         Optional.ofNullable(it.on()).flatMap(InstanceId::fromName)))
                 .toList());
     }
 
     public Fix then(String text) {
-        return then(new Fix(List.of(new Step(text, Optional.empty(), Optional.empty()))));
+        return then(Wording.of(text));
+    }
+
+    public Fix then(Wording wording) {
+        return then(of(wording));
     }
 
     public Fix then(String text, ShellCommand command) {
-        return then(new Fix(List.of(new Step(text, Optional.of(command), Optional.empty()))));
+        return then(new Fix(List.of(new Step(Wording.of(text), Optional.of(command), Optional.empty()))));
     }
 
     /** The later steps begin with a capital letter. */
@@ -82,13 +94,21 @@ public record Fix(List<Step> steps) {
     private Fix withFirstText(UnaryOperator<String> change) {
         List<Step> all = new ArrayList<>(steps);
         Step first = steps.get(0);
-        all.set(0, new Step(change.apply(first.text()), first.command(), first.on()));
+        all.set(0, new Step(first.wording().withBeginning(change), first.command(), first.on()));
         return new Fix(List.copyOf(all));
     }
 
     public Fix withEachCommand(UnaryOperator<ShellCommand> change) {
         return new Fix(steps.stream()
-                .map(it -> new Step(it.text(), it.command().map(change), it.on()))
+                .map(it -> new Step(it.wording(), it.command().map(change), it.on()))
+                .toList());
+    }
+
+    /** Drops a step that has no text left. */
+    Fix reworded(UnaryOperator<Wording> change) {
+        return new Fix(steps.stream()
+                .map(it -> new Step(change.apply(it.wording()), it.command(), it.on()))
+                .filter(it -> !it.text().isEmpty())
                 .toList());
     }
 

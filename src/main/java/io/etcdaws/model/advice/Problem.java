@@ -1,20 +1,39 @@
 package io.etcdaws.model.advice;
 
+import java.util.function.UnaryOperator;
+
 /** What is wrong, and how to fix it. The printed text may end with a command, so nothing may be appended to it. */
-public record Problem(String text, Fix fix) {
+public record Problem(Wording wording, Fix fix) {
     /** An exception that knows its fix. */
     public interface Source {
         Problem problem();
     }
 
+    public Problem(String text, Fix fix) {
+        this(Wording.of(text), fix);
+    }
+
     /** Without a fix. */
+    public static Problem of(Wording wording) {
+        return new Problem(wording, Fix.NONE);
+    }
+
     public static Problem of(String text) {
         return new Problem(text, Fix.NONE);
     }
 
+    public String text() {
+        return wording.toString();
+    }
+
+    /** Changes the text, and each step of the fix. */
+    public Problem reworded(UnaryOperator<Wording> change) {
+        return new Problem(change.apply(wording), fix.reworded(change));
+    }
+
     /** Puts words before the text, such as "cannot save the snapshot: ". */
     public Problem after(String words) {
-        return new Problem(words + text, fix);
+        return new Problem(Wording.of(words).plus(wording), fix);
     }
 
     /** Adds a sentence to the text, before the fix. */
@@ -29,16 +48,16 @@ public record Problem(String text, Fix fix) {
 
     /** Adds steps to the fix. */
     public Problem then(Fix later) {
-        return new Problem(text, fix.then(later));
+        return new Problem(wording, fix.then(later));
     }
 
     /** A text of several lines may quote another problem, and end with its command. */
-    private String continued(String separator, String more) {
-        return text + (text.contains("\n") ? "\n" : separator) + more;
+    private Wording continued(String separator, String more) {
+        return wording.plus((text().contains("\n") ? "\n" : separator) + more);
     }
 
     @Override
     public String toString() {
-        return fix.isEmpty() ? text : continued(". ", "To fix: " + fix);
+        return fix.isEmpty() ? text() : continued(". ", "To fix: " + fix).toString();
     }
 }

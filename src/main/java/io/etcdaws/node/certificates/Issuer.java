@@ -1,9 +1,11 @@
 package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonObject;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.platform.IoProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -67,7 +69,7 @@ public record Issuer(Authority authority, Instant now) {
             signature.update(text.getBytes(StandardCharsets.UTF_8));
             return text + "." + encode(signature.sign());
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot sign a token: " + e.getMessage() + "; nothing was changed", e);
+            throw new IoProblem(Wording.unchanged("cannot sign a token: " + e.getMessage()), e);
         }
     }
 

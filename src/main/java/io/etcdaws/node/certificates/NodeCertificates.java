@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.Authority;
@@ -7,6 +8,7 @@ import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.StoredValue;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.IoProblem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -64,7 +66,7 @@ public final class NodeCertificates {
             return plan(options, sources.readAuthority(options.requireAuthority(), installed), installed);
         }
         String client = options.client()
-                .orElseThrow(() -> new IOException("this machine was set up without TLS; nothing was changed"));
+                .orElseThrow(() -> new IoProblem(Wording.unchanged("this machine was set up without TLS")));
         return plan(options, sources.readClient(new TlsSource(client)), installed);
     }
 

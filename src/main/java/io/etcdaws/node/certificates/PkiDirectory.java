@@ -1,8 +1,10 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SharedFile;
@@ -46,7 +48,8 @@ record PkiDirectory(Machine machine) {
         machine.grant(directory, DIRECTORY);
         Path file = directory.resolve(".lock");
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(file + " is not a regular file; nothing was changed. Remove it");
+            throw new IoProblem(
+                    Wording.unchanged(file + " is not a regular file").plus(". Remove it"));
         }
         // Whoever can open the file can block renewals.
         FileChannel channel = FileChannel.open(
@@ -90,8 +93,11 @@ record PkiDirectory(Machine machine) {
                 }
             }
         } catch (IOException e) {
-            String state = replaced.isEmpty() ? "nothing was changed" : "some files are new, so run this again";
-            throw new IOException("cannot write to " + PkiFile.DIRECTORY + "; " + state + ": " + e.getMessage(), e);
+            String failure = "cannot write to " + PkiFile.DIRECTORY;
+            Wording state = replaced.isEmpty()
+                    ? Wording.unchanged(failure)
+                    : Wording.of(failure + "; some files are new, so run this again");
+            throw new IoProblem(state.plus(": " + e.getMessage()), e);
         }
     }
 

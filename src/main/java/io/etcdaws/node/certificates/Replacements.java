@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
@@ -7,6 +8,7 @@ import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.Issued;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.Renewal;
+import io.etcdaws.platform.IoProblem;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,7 +100,7 @@ final class Replacements {
 
     private void put(PkiFile file, String reason, String content) throws IOException {
         if (content.isEmpty()) {
-            throw new IOException("the new content for " + file.path() + " is empty; nothing was changed");
+            throw new IoProblem(Wording.unchanged("the new content for " + file.path() + " is empty"));
         }
         if (!content.equals(installed.content(file))) {
             replacements.put(file, new Replacement(file, installed.has(file) ? reason : "it is missing", content));

@@ -1,7 +1,9 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.certificates.Renewal;
 import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.etcd.credentials.Signatures;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -50,8 +52,8 @@ final class Signer {
 
     Signer(Section section, Instant now) throws IOException {
         if (!X509.belongTogether(section.text(), section.text())) {
-            throw new IOException(
-                    "cannot sign a certificate: the authority has no key for its signer; nothing was changed");
+            throw new IoProblem(
+                    Wording.unchanged("cannot sign a certificate: the authority has no key for its signer"));
         }
         this.section = section;
         this.certificate = X509.certificate(section.text()).orElseThrow();
@@ -106,7 +108,7 @@ final class Signer {
         String leaf = sign(draft, key);
         TlsSources.refuse(verification(leaf)
                 .faultOfSigner(certificate)
-                .map(fault -> fault + "; nothing was changed. See 'What an authority needs' in docs/tls.md"));
+                .map(fault -> Wording.unchanged(fault).plus(". See 'What an authority needs' in docs/tls.md")));
         StringBuilder chain = new StringBuilder(leaf);
         for (X509Certificate intermediate : X509.intermediates(section)) {
             try {

@@ -1,15 +1,14 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Keeps the message of a failure true when earlier steps of a command have succeeded. Each of them is complete in itself, and stays. */
 public record StepsTaken(List<String> steps) {
-    private static final String DONE = ". Already done: ";
 
     public <T> T then(Retry.Attempt<T, IOException> next) throws IOException {
         try {
@@ -18,13 +17,40 @@ public record StepsTaken(List<String> steps) {
             if (steps.isEmpty()) {
                 throw e;
             }
-            Problem problem =
-                    e instanceof Problem.Source source ? source.problem() : Problem.of(String.valueOf(e.getMessage()));
-            String[] parts = problem.text().replace("; nothing was changed", "").split(Pattern.quote(DONE), 2);
-            String text = parts[0] + DONE + String.join(", ", steps) + (parts.length > 1 ? ", " + parts[1] : "");
-            IOException told = new IoProblem(text, problem.fix());
-            told.initCause(e);
-            throw told;
+            if (e instanceof LateFailure inner) {
+                throw new LateFailure(
+                        inner.failure,
+                        Stream.concat(steps.stream(), inner.done.stream()).toList(),
+                        e);
+            }
+            throw new LateFailure(
+                    e instanceof Problem.Source source ? source.problem() : Problem.of(String.valueOf(e.getMessage())),
+                    steps,
+                    e);
+        }
+    }
+
+    /** Keeps the steps apart from the failure, so that a caller can put its own steps before them. */
+    private static final class LateFailure extends IOException implements Problem.Source {
+        private final transient Problem failure;
+        private final transient List<String> done;
+
+        LateFailure(Problem failure, List<String> done, IOException cause) {
+            super(cause);
+            this.failure = failure;
+            this.done = List.copyOf(done);
+        }
+
+        @Override
+        public Problem problem() {
+            return new Problem(
+                    failure.wording().without(Unchanged.CLAUSE).plus(". Already done: " + String.join(", ", done)),
+                    failure.fix());
+        }
+
+        @Override
+        public String getMessage() {
+            return problem().toString();
         }
     }
 }

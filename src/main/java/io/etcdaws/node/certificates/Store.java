@@ -1,10 +1,12 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.Storage;
 import io.etcdaws.node.rules.certificates.StoredValue;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.SharedFile;
@@ -42,7 +44,7 @@ final class Store {
                     && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
                 return unversioned(source, "");
             }
-            throw new IOException("cannot read " + source + "; nothing was changed: " + explain(e), e);
+            throw new IoProblem(Wording.unchanged("cannot read " + source).plus(": " + explain(e)), e);
         }
     }
 
@@ -74,8 +76,8 @@ final class Store {
     void write(StoredValue replaced, String content) throws IOException {
         TlsSource source = replaced.source();
         if (!source.isWritable()) {
-            throw new IOException(
-                    "cannot write " + source + ": only a file or a secret can be written; nothing was changed");
+            throw new IoProblem(
+                    Wording.unchanged("cannot write " + source + ": only a file or a secret can be written"));
         }
         if (source.kind() == TlsSource.Kind.SECRET) {
             writeSecret(replaced, content);

@@ -1,8 +1,10 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.IoProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -27,9 +29,8 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
                 .orElseThrow(() -> new IOException("etcd-aws setup has not run on this machine yet"));
         for (String word : stored.words()) {
             if (word.startsWith("--tls-") && !Set.of(AUTHORITY, CLIENT, NAME).contains(word)) {
-                throw new IOException(
-                        StoredOptions.FILE + " contains the unknown option " + word
-                                + ", which a later version of etcd-aws may have written. Install that version; nothing was changed");
+                throw new IoProblem(Wording.unchanged(StoredOptions.FILE + " contains the unknown option " + word
+                        + ", which a later version of etcd-aws may have written. Install that version"));
             }
         }
         return new TlsOptions(stored.value(AUTHORITY), stored.value(CLIENT), stored.values(NAME));
@@ -43,7 +44,7 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
     }
 
     public TlsSource requireAuthority() throws IOException {
-        return new TlsSource(authority.orElseThrow(() -> new IOException(
-                "this machine was set up without " + AUTHORITY + ". Run this on a member; nothing was changed")));
+        return new TlsSource(authority.orElseThrow(() -> new IoProblem(
+                Wording.unchanged("this machine was set up without " + AUTHORITY + ". Run this on a member"))));
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.certificates.Acceptance;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
@@ -8,6 +9,7 @@ import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.Storage;
 import io.etcdaws.node.rules.certificates.StoredValue;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,13 +69,12 @@ final class TlsSources {
                 return found;
             }
         }
-        throw new IOException(
-                "the members have not stored a client certificate in " + source + "; nothing was changed");
+        throw new IoProblem(Wording.unchanged("the members have not stored a client certificate in " + source));
     }
 
-    static void refuse(Optional<String> objection) throws IOException {
+    static void refuse(Optional<Wording> objection) throws IOException {
         if (objection.isPresent()) {
-            throw new IOException(objection.get());
+            throw new IoProblem(objection.get());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.MemberData;
@@ -53,8 +54,8 @@ record DataSearch(Host host) {
                 : placesOfStoppedEtcd().stream().filter(this::hasMember).findFirst();
         if (other.isPresent()) {
             throw Host.failure(
-                    "the etcd on this machine has its data in " + other.get()
-                            + ". With these settings, it would start empty in " + directory + "; nothing was changed",
+                    Wording.unchanged("the etcd on this machine has its data in " + other.get()
+                            + ". With these settings, it would start empty in " + directory),
                     Fix.of("to keep that member, take it over while etcd runs", OwnCommand.TAKE_OVER)
                             .then("if nobody needs the data, stop etcd, and rename the directory member in "
                                     + other.get()));

@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.platform.CommandFailed;
@@ -43,9 +44,9 @@ record EtcdUser(Machine machine, String user, String group) {
     void requireNoAccess(String file) throws IOException, CommandFailed {
         Host.refuse(accessTo(file)
                 .map(path -> ShellCommand.quote(path.toString()))
-                .map(name -> "nothing was changed, because etcd's user can write to " + name
+                .map(name -> Wording.unchangedBecause("etcd's user can write to " + name
                         + ", which root relies on. Check its content, and run: chown root " + name + "; chmod go-w "
-                        + name));
+                        + name)));
     }
 
     /** The file, or a directory above it, if that user can write to it. */

@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.platform.CommandFailed;
@@ -40,7 +41,7 @@ record ForeignEtcd(Host host, long process, String unit) {
         }
         if (found.isEmpty()) {
             throw Host.failure(
-                    "no member of etcd runs on this machine, so its settings are unknown; nothing was changed",
+                    Wording.unchanged("no member of etcd runs on this machine, so its settings are unknown"),
                     Fix.of("start etcd, and run this again"));
         }
         long main = host.systemd().etcdProcess();
@@ -49,25 +50,25 @@ record ForeignEtcd(Host host, long process, String unit) {
         if (!Files.isSameFile(
                 host.path("/proc/" + process + "/root"), host.machine().root())) {
             throw Host.failure(
-                    "etcd runs in "
+                    Wording.unchanged("etcd runs in "
                             + (groups.contains("kubepods")
                                     ? "a pod of Kubernetes, such as a static pod"
                                     : "a container")
-                            + ", which cannot be taken over in place; nothing was changed",
+                            + ", which cannot be taken over in place"),
                     OTHER_WAY);
         }
         if (found.size() > 1 && process != main) {
             throw Host.failure(
-                    "the processes " + found + " use data of etcd, and none of them is that of " + Units.ETCD
-                            + "; nothing was changed",
+                    Wording.unchanged(
+                            "the processes " + found + " use data of etcd, and none of them is that of " + Units.ETCD),
                     OTHER_WAY);
         }
         Optional<ForeignEtcd> etcd =
                 UNIT.matcher(groups).results().findFirst().map(it -> new ForeignEtcd(host, process, it.group(1)));
         if (etcd.isEmpty() || !etcd.get().isAllOfItsUnit()) {
             throw Host.failure(
-                    "etcd (process " + process
-                            + ") has no unit of its own, so it could not be started the old way again; nothing was changed",
+                    Wording.unchanged("etcd (process " + process
+                            + ") has no unit of its own, so it could not be started the old way again"),
                     Fix.of("run it with a unit of systemd").then(OTHER_WAY.after("or ")));
         }
         return etcd.get();

@@ -5,6 +5,7 @@ import io.etcdaws.model.Passwords;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
@@ -92,11 +93,19 @@ public record Host(
         return failure(new Problem(why, fix));
     }
 
+    static CommandFailed failure(Wording why) {
+        return failure(Problem.of(why));
+    }
+
+    static CommandFailed failure(Wording why, Fix fix) {
+        return failure(new Problem(why, fix));
+    }
+
     static CommandFailed failure(Problem problem) {
         return new CommandFailed(ExitCode.FAILED, problem);
     }
 
-    static void refuse(Optional<String> why) throws CommandFailed {
+    static void refuse(Optional<Wording> why) throws CommandFailed {
         if (why.isPresent()) {
             throw failure(why.get());
         }

@@ -23,7 +23,7 @@ record OwnCommands(Host host, SetupOptions options) {
     Result run(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(Layout.LAUNCHER));
         command.addAll(arguments);
-        return host.programs().show(command, line -> host.errors().println(SetupRun.aboutOneStep(line)));
+        return host.programs().show(command, host.errors()::println);
     }
 
     /** The log indents the further lines of a message, such as an advised command. */

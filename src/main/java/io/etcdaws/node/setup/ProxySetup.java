@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Forwarder;
 import io.etcdaws.node.rules.setup.Layout;
@@ -66,10 +67,10 @@ record ProxySetup(Host host, SetupOptions options) {
                 installs || (wanted && Forwarder.isSupportedHaproxy(askVersion().output()));
         Forwarder chosen = Forwarder.choose(options, present, hasHaproxy, hasEtcd);
         if (chosen == Forwarder.HAPROXY && !hasHaproxy) {
-            throw Host.failure(NO_HAPROXY + "; nothing was changed. " + GET_HAPROXY);
+            throw Host.failure(Wording.unchanged(NO_HAPROXY).plus(". " + GET_HAPROXY));
         }
         if (chosen == Forwarder.GATEWAY && !hasEtcd) {
-            throw Host.failure("--forwarder gateway requires --etcd; nothing was changed");
+            throw Host.failure(Wording.unchanged("--forwarder gateway requires --etcd"));
         }
         if (wanted && !hasHaproxy) {
             String instead = hasEtcd

@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Restart;
@@ -98,7 +99,7 @@ record RunningEtcd(Host host, long process) {
             // The snapshot and the rollback both require a running etcd.
             if (newEtcd.isPresent() && new DataSearch(host).hasMember(data)) {
                 throw Host.failure(
-                        "etcd does not run on this node; nothing was changed",
+                        Wording.unchanged("etcd does not run on this node"),
                         Fix.of("start it before you upgrade it", ToolCommand.START_ETCD)
                                 .then("if it must stay stopped, leave out --restart-etcd"));
             }

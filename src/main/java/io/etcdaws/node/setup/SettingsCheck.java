@@ -1,5 +1,7 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.setup.EtcdHelp;
 import io.etcdaws.node.rules.setup.Forwarder;
@@ -128,6 +130,7 @@ record SettingsCheck(Host host, SetupOptions options, Tls tls) {
     }
 
     private static Misuse refusal(String why) {
-        return new Misuse("nothing was changed, because this node could not start with these settings: " + why);
+        return new Misuse(
+                Problem.of(Wording.unchangedBecause("this node could not start with these settings: " + why)));
     }
 }

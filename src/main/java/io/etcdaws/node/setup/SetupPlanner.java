@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Forwarder;
@@ -51,7 +52,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
 
         if (UnfinishedTakeOver.read(host).isPresent()) {
             throw Host.failure(
-                    "a takeover was interrupted; nothing was changed",
+                    Wording.unchanged("a takeover was interrupted"),
                     Fix.of("repeat it with the same options", OwnCommand.TAKE_OVER));
         }
         Tls tls = Tls.OFF;

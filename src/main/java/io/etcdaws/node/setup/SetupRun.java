@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.Passwords;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 
 /**
  * One run of {@code setup}. Each failure goes to the stack that waits for it.
@@ -28,8 +27,6 @@ import java.util.regex.Matcher;
  * @param lasting what it has done that a failure does not undo
  */
 public record SetupRun(Host host, SetupOptions options, boolean reports, List<String> lasting) {
-    private static final String UNCHANGED = "([Nn]othing) was changed";
-
     /** A part of the run. */
     public interface Step<T> {
         T take() throws IOException, CommandFailed, Misuse;
@@ -109,7 +106,8 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
             }
         } catch (IOException | CommandFailed | RuntimeException e) {
             boolean interrupted = delay.stopInterrupts();
-            Problem cause = interrupted ? Problem.of("interrupted") : reworded(problemOf(e), SetupRun::aboutOneStep);
+            Problem cause =
+                    interrupted ? Problem.of("interrupted") : problemOf(e).reworded(Wording::aboutOneStep);
             Problem state = undoing.get();
             Problem outcome = cause.and(state.text()).then(state.fix());
             if (delay.isSignalled()) {
@@ -124,34 +122,21 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         }
     }
 
-    /** A step knows nothing of those before it. */
-    static String aboutOneStep(String message) {
-        return message.replaceAll(UNCHANGED, "$1 more was done");
-    }
-
     public <T> T attempt(Step<T> step) throws CommandFailed, Misuse {
         try {
             return step.take();
         } catch (IOException | AwsFailure | CommandFailed e) {
             throw reported(Host.failure(told(e)));
         } catch (Misuse e) {
-            Problem problem = told(e);
-            throw reported(new Misuse(problem.text(), problem.fix()));
+            throw reported(new Misuse(told(e)));
         } catch (RuntimeException e) {
             throw reported(e);
         }
     }
 
     private Problem told(Exception failure) {
-        String except = lasting.isEmpty() ? "" : " but " + String.join(" and ", lasting);
-        return reworded(
-                problemOf(failure),
-                text -> Passwords.hidden(text)
-                        .replaceAll(UNCHANGED, "$1" + Matcher.quoteReplacement(except) + " was changed"));
-    }
-
-    private static Problem reworded(Problem problem, UnaryOperator<String> change) {
-        return new Problem(change.apply(problem.text()), problem.fix());
+        Problem problem = problemOf(failure);
+        return new Problem(Passwords.hidden(problem.wording().apartFrom(lasting).toString()), problem.fix());
     }
 
     private static Problem problemOf(Exception failure) {

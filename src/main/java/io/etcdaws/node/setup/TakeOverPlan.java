@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Layout;
@@ -43,7 +44,7 @@ record TakeOverPlan(
         ForeignEtcd etcd = ForeignEtcd.find(host);
         if (Files.exists(host.path(StoredOptions.FILE))) {
             throw Host.failure(
-                    "etcd-aws setup has already configured this machine; nothing was changed",
+                    Wording.unchanged("etcd-aws setup has already configured this machine"),
                     Fix.of("to correct its settings, add them to", OwnCommand.SETUP_AGAIN));
         }
         UsedOptions used = UsedOptions.of(etcd);
@@ -67,11 +68,11 @@ record TakeOverPlan(
         Host.Cluster cluster =
                 host.cloud().cluster(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
         Survey survey = cluster.survey();
-        Host.refuse(survey.whyNotReady().map(why -> "nothing was changed, because " + why));
+        Host.refuse(survey.whyNotReady().map(Wording::unchangedBecause));
         long needed = 2 * survey.own().database().size();
         if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty() && freeBytesAt(host.path(Layout.STATE)) < needed) {
             throw Host.failure(
-                    "nothing was changed, because a snapshot could fill the disk of " + Layout.STATE,
+                    Wording.unchangedBecause("a snapshot could fill the disk of " + Layout.STATE),
                     Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
         }
         return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, survey);
@@ -84,8 +85,8 @@ record TakeOverPlan(
     private static void refuse(List<String> obstacles) throws CommandFailed {
         if (!obstacles.isEmpty()) {
             throw Host.failure(
-                    "nothing was changed, because this etcd cannot be kept as it is:\n  - "
-                            + String.join("\n  - ", obstacles),
+                    Wording.unchangedBecause(
+                            "this etcd cannot be kept as it is:\n  - " + String.join("\n  - ", obstacles)),
                     Fix.of("correct each of these, and run this again").then(ForeignEtcd.OTHER_WAY.after("or ")));
         }
     }

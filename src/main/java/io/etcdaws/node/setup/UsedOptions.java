@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.rules.takeover.OptionsFile;
 import io.etcdaws.platform.CommandFailed;
@@ -66,8 +67,8 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored) {
                 .toInstant()
                 .isAfter(host.systemd().started(etcd.unit()).plus(UNTIL_READ))) {
             throw Host.failure(
-                    file
-                            + " is newer than the start of etcd, so the settings that etcd uses are unknown; nothing was changed",
+                    Wording.unchanged(
+                            file + " is newer than the start of etcd, so the settings that etcd uses are unknown"),
                     Fix.of("restart etcd while the other members are healthy, and run this again"));
         }
         // Go keeps the key of each field in the program.
@@ -84,7 +85,7 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored) {
             return OptionsFile.parse(file, LimitedFile.readText(Links.resolve(host.path(file)), LimitedFile.MIB), keys);
         } catch (IllegalArgumentException e) {
             throw Host.failure(
-                    "cannot read " + e.getMessage() + " of " + file + "; nothing was changed",
+                    Wording.unchanged("cannot read " + e.getMessage() + " of " + file),
                     Fix.of("write each value on one line, without anchors, tags or escapes, and restart etcd"));
         }
     }

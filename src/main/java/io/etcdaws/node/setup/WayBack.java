@@ -4,9 +4,11 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Rollback;
 import io.etcdaws.node.setup.RunRecord.Kind;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.Closeable;
@@ -64,7 +66,7 @@ final class WayBack implements Closeable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         if (lock.tryLock() == null) {
             lock.close();
-            throw new IOException("another etcd-aws setup is running. Wait for its end; nothing was changed");
+            throw new IoProblem(Wording.unchanged("another etcd-aws setup is running. Wait for its end"));
         }
     }
 

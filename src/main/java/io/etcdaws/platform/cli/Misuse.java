@@ -12,8 +12,12 @@ public final class Misuse extends Exception implements Problem.Source {
     }
 
     public Misuse(String text, Fix fix) {
-        super(new Problem(text, fix).toString());
-        this.problem = new Problem(text, fix);
+        this(new Problem(text, fix));
+    }
+
+    public Misuse(Problem problem) {
+        super(problem.toString());
+        this.problem = problem;
     }
 
     @Override

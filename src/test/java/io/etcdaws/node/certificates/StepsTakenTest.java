@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -19,8 +20,20 @@ class StepsTakenTest {
         IOException failure = assertThrows(
                 IOException.class,
                 () -> new StepsTaken(List.of("write a file")).then(() -> {
-                    throw new IoProblem("no certificate; nothing was changed", fix);
+                    throw new IoProblem(new Problem(Wording.unchanged("no certificate"), fix));
                 }));
         assertEquals(new Problem("no certificate. Already done: write a file", fix), FileErrors.problem(failure));
+    }
+
+    @Test
+    void listsNestedStepsOnceAndLeavesQuotedTextAlone() {
+        String quoted = "cannot read 'a; nothing was changed. Already done: b'";
+        IOException failure = assertThrows(
+                IOException.class,
+                () -> new StepsTaken(List.of("first"))
+                        .then(() -> new StepsTaken(List.of("second")).then(() -> {
+                            throw new IoProblem(Wording.unchanged(quoted));
+                        })));
+        assertEquals(quoted + ". Already done: first, second", failure.getMessage());
     }
 }

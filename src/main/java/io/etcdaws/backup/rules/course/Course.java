@@ -13,6 +13,8 @@ import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
@@ -189,14 +191,17 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
             return Optional.empty();
         }
         return Optional.of(new NextStep.Refuse(new Problem(
-                "the same command was interrupted on this node. It meant " + earlier.exact() + " then, and means "
-                        + request.exact() + " now. Nothing was changed",
+                Wording.of("the same command was interrupted on this node. It meant " + earlier.exact()
+                                + " then, and means " + request.exact() + " now")
+                        .plus(Unchanged.SENTENCE),
                 Fix.of("give the exact time. To restore what it meant then, run", call.withTimesOf(earlier.exact())))));
     }
 
     private static NextStep refuseWithoutRecord(Observation seen) {
         return new NextStep.Refuse(new Problem(
-                "a restore was interrupted on this node, and its record is lost or damaged. This command may mean other data than that restore. Nothing was changed",
+                Wording.of(
+                                "a restore was interrupted on this node, and its record is lost or damaged. This command may mean other data than that restore")
+                        .plus(Unchanged.SENTENCE),
                 taggedCommand(seen)
                         .map(it -> Fix.of("the group's tag names the data of that restore. To finish it, run", it))
                         .orElseGet(() -> Fix.of(

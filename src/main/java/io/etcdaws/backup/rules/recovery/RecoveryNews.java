@@ -4,6 +4,7 @@ import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -30,15 +31,6 @@ public final class RecoveryNews {
 
     /** A restore words its failures for an operator who has typed it. The recovery repeats it by itself, and never replaces a cluster that serves. */
     public static Problem waits(Problem why) {
-        Fix fix = new Fix(why.fix().steps().stream()
-                .filter(step -> !step.text().contains("add --replace"))
-                .map(step -> new Fix.Step(unattended(step.text()), step.command(), step.on()))
-                .toList());
-        return new Problem("the automatic recovery waits, because " + unattended(why.text()), fix);
-    }
-
-    private static String unattended(String text) {
-        return text.replace("run this command again", "let the recovery try again")
-                .replace("Run this command again", "The recovery tries again");
+        return why.reworded(Wording::inRecovery).after("the automatic recovery waits, because ");
     }
 }

@@ -46,7 +46,7 @@ public record BackupLoss(
         Problem both = refusal.and(toString());
         RestoreCall earlier = Terms.unattended(call).again().readingAsOf(Optional.of(since));
         return !wantsLatest || wasBetterThan(offered)
-                ? new Problem(both.text(), Fix.of("read the backup as it was before", earlier))
+                ? new Problem(both.wording(), Fix.of("read the backup as it was before", earlier))
                 : both;
     }
 

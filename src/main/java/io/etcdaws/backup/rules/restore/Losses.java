@@ -6,6 +6,8 @@ import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Loss.Need;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
 /** Says what a candidate would lose, and what a command needs to go on nevertheless. {@link NodeLosses} adds what the nodes would lose. */
 final class Losses {
     /** The cause may be a store that did not answer once. The data that is offered instead has fewer writes. */
-    private static final Fix TRY_AGAIN = Fix.of("correct that, and run this command again");
+    private static final Fix TRY_AGAIN = Fix.of(Wording.of(Rerun.after("correct that, and ")));
 
     private final DataRanking ranking;
     private final Intent intent;

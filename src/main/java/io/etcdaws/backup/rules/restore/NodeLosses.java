@@ -9,6 +9,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -81,8 +83,10 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                         .then(NodeFault.LAST_RESORT)
                         .then(
                                 allHang
-                                        ? "then run this command again"
-                                        : "then run this command again. etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose");
+                                        ? Wording.of(Rerun.THEN)
+                                        : Wording.of(Rerun.THEN)
+                                                .plus(
+                                                        ". etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose"));
         return Stream.of(new Loss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
     }
 
@@ -100,9 +104,9 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                                         : "newer data may exist at " + it.address()
                                                 + ", where a member reports no revision")
                                 + ", but AWS lists no such instance in the group",
-                        Fix.of(
-                                "if it is in the group, run this command again. If not, restore a snapshot of that member,"
-                                        + " or terminate it if its data is lost")));
+                        Fix.of(Wording.of(Rerun.after("if it is in the group, "))
+                                .plus(". If not, restore a snapshot of that member,"
+                                        + " or terminate it if its data is lost"))));
     }
 
     private Stream<Loss> corrupt(Candidate data) {

@@ -6,6 +6,8 @@ import io.etcdaws.backup.rules.restore.Loss.Need;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
@@ -17,7 +19,6 @@ import java.util.stream.Stream;
 
 /** Words the refusal of a {@link Choice}. It names all losses, because its advice accepts them all. */
 record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
-    private static final String UNCHANGED = ". Nothing was changed";
 
     Optional<Refusal> find() {
         Optional<Refusal> ambiguous = severalClusters();
@@ -65,7 +66,8 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
         return new Refusal(
                 isUnusable ? Refusal.Cause.UNUSABLE : Refusal.Cause.LOSS,
                 new Problem(
-                        named.stream().map(Loss::text).collect(Collectors.joining(". Also, ")) + mayArrive + UNCHANGED,
+                        Wording.of(named.stream().map(Loss::text).collect(Collectors.joining(". Also, ")) + mayArrive)
+                                .plus(Unchanged.SENTENCE),
                         remedies.then(advice)),
                 best);
     }
@@ -207,7 +209,10 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                 + ": " + ranking.fitting().stream().map(ClusterId::toString).collect(Collectors.joining(", "));
         return fix.commands().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Refusal(Refusal.Cause.LOSS, new Problem(text + UNCHANGED, fix), Optional.empty()));
+                : Optional.of(new Refusal(
+                        Refusal.Cause.LOSS,
+                        new Problem(Wording.of(text).plus(Unchanged.SENTENCE), fix),
+                        Optional.empty()));
     }
 
     private Fix toRevisionOf(ClusterId cluster) {

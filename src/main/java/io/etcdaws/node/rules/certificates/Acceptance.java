@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,55 +16,57 @@ public final class Acceptance {
     public record Signers(boolean hasItsKey, boolean sharesSigner) {}
 
     private static final String REMEDY =
-            "; nothing was changed. Put the right one there, or delete " + PkiFile.DIRECTORY + " to use this one";
+            ". Put the right one there, or delete " + PkiFile.DIRECTORY + " to use this one";
 
     private Acceptance() {}
 
     /** Empty if the node may use it. */
-    public static Optional<String> objection(StoredValue found, Signers signers, Installed installed) {
+    public static Optional<Wording> objection(StoredValue found, Signers signers, Installed installed) {
         Authority authority = Authority.parse(found.content());
         return objectToContent(found, authority, signers)
                 .or(() -> objectToSwitch(found.source(), authority, signers, installed));
     }
 
-    private static Optional<String> objectToContent(StoredValue found, Authority authority, Signers signers) {
+    private static Optional<Wording> objectToContent(StoredValue found, Authority authority, Signers signers) {
         TlsSource source = found.source();
         if (Stream.of(authority.members(), authority.clients(), authority.tokens())
                 .anyMatch(Section::hasEncryptedKey)) {
             return Optional.of(
-                    source
-                            + " contains an encrypted key, and nodes have no password for it; nothing was changed. Decrypt it: openssl pkey -in KEY -out PLAIN");
+                    Wording.unchanged(source + " contains an encrypted key, and nodes have no password for it")
+                            .plus(". Decrypt it: openssl pkey -in KEY -out PLAIN"));
         }
         if (authority.format() == Authority.Format.SINGLE) {
             return signers.hasItsKey()
                     ? Optional.empty()
-                    : Optional.of(
-                            source
-                                    + " contains neither the output of 'etcd-aws certificates authority' nor a certificate with its key; nothing was changed. In a chain, the certificate of the key must be the first");
+                    : Optional.of(Wording.unchanged(
+                                    source
+                                            + " contains neither the output of 'etcd-aws certificates authority' nor a certificate with its key")
+                            .plus(". In a chain, the certificate of the key must be the first"));
         }
         boolean incomplete = Stream.of(authority.members(), authority.clients(), authority.tokens())
                 .anyMatch(Section::isEmpty);
         return Section.objectToUnknown(source, found.content(), Set.of("members", "clients", "tokens"))
                 .or(() -> incomplete
-                        ? Optional.of(
-                                source
-                                        + " does not contain the output of 'etcd-aws certificates authority'; nothing was changed")
+                        ? Optional.of(Wording.unchanged(
+                                source + " does not contain the output of 'etcd-aws certificates authority'"))
                         : Optional.empty());
     }
 
-    private static Optional<String> objectToSwitch(
+    private static Optional<Wording> objectToSwitch(
             TlsSource source, Authority authority, Signers signers, Installed installed) {
         // This node would turn on etcd's authentication, or lose its token, while the others do not.
         Authority.Format own = installed.format().orElse(authority.format());
         if (own != authority.format()) {
-            return Optional.of(source + " contains an authority of format "
-                    + authority.format().number() + ", but this node uses format " + own.number() + REMEDY);
+            return Optional.of(Wording.unchanged(source + " contains an authority of format "
+                            + authority.format().number() + ", but this node uses format " + own.number())
+                    .plus(REMEDY));
         }
         // Each pass of a rotation keeps one trusted signer. An authority without one would split the cluster. A node
         // without data is exempt,
         // because it may have been off during a rotation.
         if (installed.has(PkiFile.CA) && installed.hasData() && !signers.sharesSigner()) {
-            return Optional.of(source + " contains the authority of another cluster" + REMEDY);
+            return Optional.of(Wording.unchanged(source + " contains the authority of another cluster")
+                    .plus(REMEDY));
         }
         return Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.etcdaws.node.rules.certificates;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,13 +46,13 @@ public enum Rotation {
     /** Why the next pass must wait. Empty if all members use the authority with these signers. */
     public static Optional<Problem> objection(List<Progress> members, Set<String> signers) {
         if (members.isEmpty()) {
-            return Optional.of(Problem.of("etcd lists no member with a client URL; nothing was changed"));
+            return Optional.of(Problem.of(Wording.unchanged("etcd lists no member with a client URL")));
         }
         return members.stream()
                 .filter(member -> member.trust().needsRestart(signers) || !member.hasCurrentCertificate())
                 .findFirst()
                 .map(member -> new Problem(
-                        member.endpoint() + " is not ready; nothing was changed",
+                        Wording.unchanged(member.endpoint() + " is not ready"),
                         Fix.of(
                                 "it gets ready within 90 minutes. To go on sooner, run on that node",
                                 ToolCommand.REFRESH_CERTIFICATES)));

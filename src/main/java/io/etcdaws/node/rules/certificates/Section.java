@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
+import io.etcdaws.model.advice.Wording;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,16 +28,15 @@ public record Section(String text) {
     }
 
     /** A format grows by new sections. This version must not use half of such content, or write it back without them. */
-    static Optional<String> objectToUnknown(TlsSource source, String content, Set<String> known) {
+    static Optional<Wording> objectToUnknown(TlsSource source, String content, Set<String> known) {
         return ANY_HEADING
                 .matcher(content)
                 .results()
                 .map(heading -> heading.group(1))
                 .filter(name -> !known.contains(name))
                 .findFirst()
-                .map(
-                        name -> source + " contains the unknown section '" + name
-                                + "', which a later version of etcd-aws may have written. Install that version; nothing was changed");
+                .map(name -> Wording.unchanged(source + " contains the unknown section '" + name
+                        + "', which a later version of etcd-aws may have written. Install that version"));
     }
 
     public boolean isEmpty() {

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
 import java.util.List;
 import java.util.Optional;
 
@@ -86,6 +87,6 @@ public final class Disks {
                         .then("start the services", OwnCommand.SETUP_AGAIN)
                 : Fix.of("that disk may hold data, too: see \"The data volume\" in docs/install-node.md");
         return Optional.of(
-                new Problem("nothing was changed, because " + device + " would hide the data in " + Layout.DATA, fix));
+                new Problem(Wording.unchangedBecause(device + " would hide the data in " + Layout.DATA), fix));
     }
 }

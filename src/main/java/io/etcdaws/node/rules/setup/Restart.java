@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.time.Instant;
 import java.util.Optional;
@@ -37,12 +38,11 @@ public enum Restart {
      * Refuses an etcd that would serve for a moment, and then panic. A cluster has the version of its oldest member, so a rollback is
      * possible while one member runs the old version.
      */
-    public static Optional<String> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
+    public static Optional<Wording> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
         return next.atLeast(cluster.major(), cluster.minor())
                 ? Optional.empty()
-                : Optional.of(
-                        "etcd " + next + " cannot run in a cluster that has the version " + cluster
-                                + ". To go back, restore a snapshot: see \"Roll back\" in docs/upgrades.md; nothing was changed");
+                : Optional.of(Wording.unchanged("etcd " + next + " cannot run in a cluster that has the version "
+                        + cluster + ". To go back, restore a snapshot: see \"Roll back\" in docs/upgrades.md"));
     }
 
     public boolean endsEtcd() {

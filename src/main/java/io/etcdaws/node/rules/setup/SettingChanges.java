@@ -1,6 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.Quota;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,12 +52,13 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     private static final Fixed DATA = new Fixed(List.of("ETCD_DATA_DIR"), Layout.DATA, DATA_LOST);
     private static final Fixed OWN_DATA =
             new Fixed(List.of("ETCD_AWS_ETCD_DATA_DIR", "ETCD_DATA_DIR"), Layout.DATA, DATA_LOST);
-    private static final List<Fixed> FIXED = List.of(
-            new Fixed(List.of("PROXY_ASG"), "", "it would become a proxy without leaving the cluster"),
+    private static final List<Fixed> OF_URLS = List.of(
             new Fixed(List.of("ETCD_AWS_ETCD_PEER_SCHEME", "ETCD_PEER_SCHEME"), "http", CUT_OFF),
             new Fixed(List.of("ETCD_AWS_ETCD_CLIENT_SCHEME", "ETCD_CLIENT_SCHEME"), "http", CUT_OFF),
             new Fixed(List.of("ETCD_AWS_ETCD_PEER_PORT", "ETCD_SERVER_PORT"), "2380", CUT_OFF),
-            new Fixed(List.of("ETCD_AWS_ETCD_CLIENT_PORT", "ETCD_CLIENT_PORT"), "2379", CUT_OFF),
+            new Fixed(List.of("ETCD_AWS_ETCD_CLIENT_PORT", "ETCD_CLIENT_PORT"), "2379", CUT_OFF));
+    private static final List<Fixed> OTHERS = List.of(
+            new Fixed(List.of("PROXY_ASG"), "", "it would become a proxy without leaving the cluster"),
             DATA,
             OWN_DATA,
             new Fixed(List.of("ETCD_WAL_DIR"), "", DATA_LOST),
@@ -103,26 +105,24 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     }
 
     /** Why a node with a member's data must not get the new settings. */
-    public Optional<String> whyFatal(MemberData data) {
+    public Optional<Wording> whyFatal(MemberData data) {
         if (before.containsKey("PROXY_ASG")) {
             return Optional.empty();
         }
         return before.isEmpty() ? whyFirstAreFatal(data) : whyChangeIsFatal(data);
     }
 
-    private Optional<String> whyFirstAreFatal(MemberData data) {
-        List<String> needed = FIXED.stream()
-                .filter(fixed -> fixed.harm().equals(CUT_OFF))
+    private Optional<Wording> whyFirstAreFatal(MemberData data) {
+        List<String> needed = OF_URLS.stream()
                 .flatMap(fixed -> fixed.correctionOf(after, data).stream())
                 .toList();
         return needed.isEmpty() || after.containsKey("PROXY_ASG")
                 ? Optional.empty()
-                : Optional.of("this node is a member of a cluster. With these settings, " + CUT_OFF
-                        + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)
-                        + "; nothing was changed");
+                : Optional.of(Wording.unchanged("this node is a member of a cluster. With these settings, " + CUT_OFF
+                        + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)));
     }
 
-    private Optional<String> whyChangeIsFatal(MemberData data) {
+    private Optional<Wording> whyChangeIsFatal(MemberData data) {
         Map<String, List<String>> byHarm = new LinkedHashMap<>();
         changed()
                 .forEach(name -> harmOf(name, data)
@@ -131,9 +131,9 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         return byHarm.entrySet().stream()
                 .map(it -> "With this change of " + String.join(", ", it.getValue()) + ", " + it.getKey() + ". ")
                 .reduce(String::concat)
-                .map(harms -> "this node is a member of a cluster. " + harms
+                .map(harms -> Wording.unchanged("this node is a member of a cluster. " + harms
                         + "Use --again to keep the options of the last run, and see \"Change a member\" in"
-                        + " docs/install-node.md; nothing was changed");
+                        + " docs/install-node.md"));
     }
 
     private Optional<String> harmOf(String name, MemberData data) {
@@ -156,7 +156,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         if (name.equals(Quota.VARIABLE) && quotaIn(after) < Math.min(data.databaseBytes(), quotaIn(before))) {
             return Optional.of("its database would exceed the quota, and the cluster would refuse all writes");
         }
-        return FIXED.stream()
+        return Stream.concat(OF_URLS.stream(), OTHERS.stream())
                 .filter(fixed ->
                         fixed.names().contains(name) && !fixed.in(before).equals(fixed.in(after)))
                 .filter(fixed -> !fixed.fits(after, data))

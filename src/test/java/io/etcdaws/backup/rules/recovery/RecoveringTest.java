@@ -30,6 +30,8 @@ import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Address;
@@ -422,7 +424,8 @@ class RecoveringTest {
     @Test
     void aFailedRestoreDoesNotAskForACommandThatNobodyHasTyped() {
         Problem failure = new Problem(
-                "it is late. Run this command again", Fix.of("restart etcd").then("then run this command again"));
+                Wording.of("it is late").plus(new Rerun(". Run this command again", ". The recovery tries again")),
+                Fix.of("restart etcd").then(Wording.of(Rerun.THEN)));
 
         assertEquals(
                 "the automatic recovery waits, because it is late. The recovery tries again. To fix: restart etcd. Then let the recovery try again",

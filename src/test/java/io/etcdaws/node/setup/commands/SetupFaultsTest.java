@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.setup.FakeHost;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,7 +162,7 @@ class SetupFaultsTest {
                     return real.to(command);
                 }
                 if (!interrupts) {
-                    throw new IOException("it broke; nothing was changed");
+                    throw new IoProblem(Wording.unchanged("it broke"));
                 }
                 real.to(command);
                 throw Threads.cancelled();
