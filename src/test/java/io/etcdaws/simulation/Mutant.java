@@ -285,12 +285,10 @@ public final class Mutant {
                         .nodes(2)
                         .with(Option.RECOVERY, Option.SNAPSHOTS)
                         .caughtBy("RecoveryLeavesNoMemberBehind");
-            case DIFFERING_DATA_IS_NOT_RECOVERED, VERDICT_STAYS_WITH_THE_DATA ->
-                pausedBefore(Kind.DIVERGE)
-                        .then(Kind.LOSE_MAJORITY, 1, 140_000, 150_000, 2)
-                        .with(Option.RECOVERY, Option.SNAPSHOTS)
-                        .alsoWithout(Guard.DIFFERING_DATA_IS_NOT_RECOVERED, Guard.VERDICT_STAYS_WITH_THE_DATA)
-                        .caughtBy("NoDifferingDataIsRecovered");
+            case DIFFERING_DATA_IS_NOT_RECOVERED ->
+                onlyTheDifferingMemberSurvives().alsoWithout(Guard.VERDICT_STAYS_WITH_THE_DATA);
+            case VERDICT_STAYS_WITH_THE_DATA ->
+                onlyTheDifferingMemberSurvives().alsoWithout(Guard.DIFFERING_DATA_IS_NOT_RECOVERED);
             case RECOVERY_NEEDS_RECENT_DATA ->
                 then(Kind.BUCKET_FAILS, 0, 20_000, 21_000, 80)
                         .then(Kind.LOSE_ALL, 0, 95_000, 100_000)
@@ -371,6 +369,13 @@ public final class Mutant {
 
     private Mutant pausedBefore(Kind kind) {
         return then(Kind.PAUSE_GROUP, 0, 0, 1, 40).then(kind, 1, 10_000, 15_000);
+    }
+
+    private Mutant onlyTheDifferingMemberSurvives() {
+        return pausedBefore(Kind.DIVERGE)
+                .then(Kind.LOSE_MAJORITY, 1, 140_000, 150_000, 2)
+                .with(Option.RECOVERY, Option.SNAPSHOTS)
+                .caughtBy("NoDifferingDataIsRecovered");
     }
 
     private Mutant etcdKeepsCrashing() {
