@@ -8,7 +8,6 @@ import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.Backoff;
 import io.etcdaws.platform.aws.GroupSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +24,6 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
@@ -35,7 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Reads the group and looks up instances, with retries. Equal scans share one call. A light scan needs only one call
  * if the instances have not changed.
  */
-public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
+public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
     public sealed interface Command {}
 
     public sealed interface ScanReply {
@@ -106,26 +104,19 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
 
     private record ScanAnswered(Request request, Optional<Scanned> scanned) implements Command {}
 
-    private record ScanAttemptFailed(Request request, int attempt, Throwable failure) implements Command {}
+    private record ScanGivenUp(Request request, AwsFailure failure) implements Command {}
 
-    private record ScanDue(Request request, int attempt) implements Command {}
+    private record LookUpEnded(LookUp request, LookUpReply reply) implements Command {}
 
-    private record LookUpAnswered(LookUp request, GroupSource.Instances found) implements Command {}
-
-    private record LookUpAttemptFailed(LookUp request, int attempt, Throwable failure) implements Command {}
-
-    private record LookUpDue(LookUp request, int attempt) implements Command {}
+    private record Retrying(Step<Command> step) implements Command {}
 
     private record Request(Node node, Depth depth) {}
 
     private record Cached(ScanReply reply, Instant at) {}
 
-    private final TimerScheduler<Command> timers;
     private final GroupSource source;
-    private final AwsSettings settings;
     private final Duration maxAge;
     private final InstantSource clock;
-    private final RandomGenerator random;
     private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
     private final Map<Node, Cached> last = new HashMap<>();
     private final Map<Node, Cached> lastFull = new HashMap<>();
@@ -138,13 +129,10 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
             Duration maxAge,
             InstantSource clock,
             RandomGenerator random) {
-        super(context);
-        this.timers = timers;
+        super(context, timers, settings, random, Retrying::new);
         this.source = source;
-        this.settings = settings;
         this.maxAge = maxAge;
         this.clock = clock;
-        this.random = random;
     }
 
     /** The scanner repeats an answer of AWS that is younger than {@code maxAge}. */
@@ -159,43 +147,24 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         return newReceiveBuilder()
                 .onMessage(Scan.class, this::onScan)
                 .onMessage(ScanAnswered.class, this::onScanAnswered)
-                .onMessage(ScanAttemptFailed.class, this::onScanAttemptFailed)
-                .onMessage(ScanDue.class, due -> scan(due.request(), due.attempt()))
-                .onMessage(LookUp.class, request -> lookUp(request, 1))
-                .onMessage(LookUpAnswered.class, this::onLookUpAnswered)
-                .onMessage(LookUpAttemptFailed.class, this::onLookUpAttemptFailed)
-                .onMessage(LookUpDue.class, due -> lookUp(due.request(), due.attempt()))
+                .onMessage(ScanGivenUp.class, this::onScanGivenUp)
+                .onMessage(LookUp.class, this::onLookUp)
+                .onMessage(LookUpEnded.class, this::onLookUpEnded)
+                .onMessage(Retrying.class, retrying -> take(retrying.step()))
                 .build();
     }
 
-    private Behavior<Command> lookUp(LookUp request, int attempt) {
-        getContext()
-                .pipeToSelf(
-                        source.lookUp(request.node(), request.ids(), request.addresses()),
-                        (found, failure) -> failure == null
-                                ? new LookUpAnswered(request, found)
-                                : new LookUpAttemptFailed(request, attempt, failure));
-        return this;
+    private Behavior<Command> onLookUp(LookUp request) {
+        return begin(new Call<>(
+                () -> source.lookUp(request.node(), request.ids(), request.addresses())
+                        .thenApply(found -> new LookUpEnded(request, new LookedUp(found, clock.instant()))),
+                failure -> new LookUpEnded(request, new LookUpFailed(failure)),
+                true));
     }
 
-    private Behavior<Command> onLookUpAnswered(LookUpAnswered answered) {
-        answered.request().replyTo().tell(new LookedUp(answered.found(), clock.instant()));
+    private Behavior<Command> onLookUpEnded(LookUpEnded ended) {
+        ended.request().replyTo().tell(ended.reply());
         return this;
-    }
-
-    private Behavior<Command> onLookUpAttemptFailed(LookUpAttemptFailed failed) {
-        AwsFailure failure = AwsFailure.unwrap(failed.failure());
-        if (!retries(failed.attempt(), failure, new LookUpDue(failed.request(), failed.attempt() + 1))) {
-            failed.request().replyTo().tell(new LookUpFailed(failure));
-        }
-        return this;
-    }
-
-    /** Schedules the next attempt, if one may help. */
-    private boolean retries(int failures, AwsFailure last, Command due) {
-        Optional<Duration> pause = Backoff.beforeRetry(settings, failures, last, random);
-        pause.ifPresent(it -> timers.startSingleTimer(due, it));
-        return pause.isPresent();
     }
 
     private Behavior<Command> onScan(Scan scan) {
@@ -220,18 +189,11 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         List<ActorRef<ScanReply>> askers = waiting.computeIfAbsent(request, it -> new ArrayList<>());
         askers.add(replyTo);
         if (askers.size() == 1) {
-            scan(request, 1);
+            begin(new Call<>(
+                    () -> read(request).thenApply(scanned -> new ScanAnswered(request, scanned)),
+                    failure -> new ScanGivenUp(request, failure),
+                    request.depth() != Depth.BRIEF));
         }
-    }
-
-    private Behavior<Command> scan(Request request, int attempt) {
-        getContext()
-                .pipeToSelf(
-                        read(request),
-                        (scanned, failure) -> failure == null
-                                ? new ScanAnswered(request, scanned)
-                                : new ScanAttemptFailed(request, attempt, failure));
-        return this;
     }
 
     /** Empty if a full scan is needed. A light scan builds on the last full one, however old. */
@@ -261,13 +223,9 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         return this;
     }
 
-    private Behavior<Command> onScanAttemptFailed(ScanAttemptFailed failed) {
+    private Behavior<Command> onScanGivenUp(ScanGivenUp failed) {
         Request request = failed.request();
-        AwsFailure failure = AwsFailure.unwrap(failed.failure());
-        if (request.depth() != Depth.BRIEF
-                && retries(failed.attempt(), failure, new ScanDue(request, failed.attempt() + 1))) {
-            return this;
-        }
+        AwsFailure failure = failed.failure();
         if (failure.kind().isAboutGroup()) {
             cache(request, new ScanFailed(failure));
         }

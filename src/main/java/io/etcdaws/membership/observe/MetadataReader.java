@@ -1,26 +1,21 @@
 package io.etcdaws.membership.observe;
 
 import io.etcdaws.model.aws.Node;
-import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.Backoff;
 import io.etcdaws.platform.aws.InstanceMetadata;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** Finds out which instance this is, with retries. Simultaneous requests share one reading. */
-public final class MetadataReader extends AbstractBehavior<MetadataReader.Command> {
+public final class MetadataReader extends AwsCaller<MetadataReader.Command> {
     public sealed interface Command {}
 
     public sealed interface Reply {
@@ -44,16 +39,11 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
         }
     }
 
-    private record Answered(Node node) implements Command {}
+    private record Answered(Reply reply) implements Command {}
 
-    private record Failed(int attempt, Throwable failure) implements Command {}
+    private record Retrying(Step<Command> step) implements Command {}
 
-    private record RetryDue(int attempt) implements Command {}
-
-    private final TimerScheduler<Command> timers;
     private final InstanceMetadata metadata;
-    private final AwsSettings settings;
-    private final RandomGenerator random;
     private final List<ActorRef<Reply>> waiting = new ArrayList<>();
 
     private MetadataReader(
@@ -62,11 +52,8 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
             InstanceMetadata metadata,
             AwsSettings settings,
             RandomGenerator random) {
-        super(context);
-        this.timers = timers;
+        super(context, timers, settings, random, Retrying::new);
         this.metadata = metadata;
-        this.settings = settings;
-        this.random = random;
     }
 
     public static Behavior<Command> create(InstanceMetadata metadata, AwsSettings settings, RandomGenerator random) {
@@ -78,30 +65,20 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Read.class, this::onRead)
-                .onMessage(Answered.class, answered -> reply(new Identified(answered.node())))
-                .onMessage(Failed.class, this::onFailed)
-                .onMessage(RetryDue.class, due -> call(due.attempt()))
+                .onMessage(Answered.class, answered -> reply(answered.reply()))
+                .onMessage(Retrying.class, retrying -> take(retrying.step()))
                 .build();
     }
 
     private Behavior<Command> onRead(Read read) {
         waiting.add(read.replyTo());
-        return waiting.size() == 1 ? call(1) : this;
-    }
-
-    private Behavior<Command> call(int attempt) {
-        getContext()
-                .pipeToSelf(
-                        metadata.node(),
-                        (node, failure) -> failure == null ? new Answered(node) : new Failed(attempt, failure));
-        return this;
-    }
-
-    private Behavior<Command> onFailed(Failed failed) {
-        AwsFailure failure = AwsFailure.unwrap(failed.failure());
-        Optional<Duration> pause = Backoff.beforeRetry(settings, failed.attempt(), failure, random);
-        pause.ifPresent(it -> timers.startSingleTimer(new RetryDue(failed.attempt() + 1), it));
-        return pause.isPresent() ? this : reply(new MetadataFailed(failure.getMessage()));
+        if (waiting.size() > 1) {
+            return this;
+        }
+        return begin(new Call<>(
+                () -> metadata.node().thenApply(node -> new Answered(new Identified(node))),
+                failure -> new Answered(new MetadataFailed(failure.getMessage())),
+                true));
     }
 
     private Behavior<Command> reply(Reply reply) {
