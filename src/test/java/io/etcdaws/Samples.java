@@ -4,7 +4,6 @@ import static java.util.Optional.empty;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.Restorable;
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
@@ -15,6 +14,7 @@ import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Instance;
@@ -149,7 +149,7 @@ public final class Samples {
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
             Instant at, Node self, Group group, DataDirectory data, Map<Address, PeerState> peers) {
-        Continuity known = firstRound(empty());
+        ProcessFacts known = firstRound(empty());
         return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), known);
     }
 
@@ -158,8 +158,8 @@ public final class Samples {
     }
 
     /** What a process knows in its first round. */
-    public static Continuity firstRound(Optional<Notice> notice) {
-        return new Continuity(
+    public static ProcessFacts firstRound(Optional<Notice> notice) {
+        return new ProcessFacts(
                 false,
                 empty(),
                 notice,

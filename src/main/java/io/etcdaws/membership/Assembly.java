@@ -10,15 +10,14 @@ import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.round.Environment;
+import io.etcdaws.membership.round.Actuators;
+import io.etcdaws.membership.round.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.LocalFiles;
-import io.etcdaws.membership.round.Parts;
-import io.etcdaws.membership.round.Parts.Actuators;
-import io.etcdaws.membership.round.Parts.SnapshotSaver;
-import io.etcdaws.membership.round.Parts.Sources;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.RunPorts;
+import io.etcdaws.membership.round.RunPorts.Sources;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.etcd.ClusterId;
@@ -105,27 +104,20 @@ public record Assembly(
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
             HttpEtcdClient etcd = client.apply(system);
             PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
-            Parts parts = new Parts(
-                    environment(system, etcd, peersFile),
-                    sources(new Observing(metadata, group, patience, aws.scanMaxAge()), etcd),
-                    actuators(group.actions(), etcd, peersFile),
-                    Assembly::jittered,
-                    conditions,
-                    rounds);
-            return Reconciler.create(parts, seenEarlier, result);
+            RunPorts ports = ports(system, new Observing(metadata, group, patience, aws.scanMaxAge()), etcd, peersFile);
+            return Reconciler.create(ports, actuators(group.actions(), etcd, peersFile), seenEarlier, result);
         });
     }
 
     Behavior<Inquirer.Command> inquirer(Observing observing, CompletableFuture<RunResult> failure) {
         return reportingFailure(failure, system -> {
             HttpEtcdClient etcd = client.apply(system);
-            Environment environment = environment(
-                    system, etcd, FilesystemPeersFile.at(settings.peersFile().path()));
-            return Inquirer.create(environment, sources(observing, etcd), conditions, failure);
+            PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
+            return Inquirer.create(ports(system, observing, etcd, peersFile), failure);
         });
     }
 
-    /** If the parts cannot be created, the result gets the failure itself, not only that the system has stopped. */
+    /** If the ports cannot be created, the result gets the failure itself, not only that the system has stopped. */
     private static <T> Behavior<T> reportingFailure(
             CompletableFuture<RunResult> result, Function<ActorSystem<?>, Behavior<T>> create) {
         return Behaviors.setup(context -> {
@@ -138,13 +130,23 @@ public record Assembly(
         });
     }
 
-    private Environment environment(ActorSystem<?> system, HttpEtcdClient etcd, PeersFile peersFile) {
+    private RunPorts ports(ActorSystem<?> system, Observing observing, HttpEtcdClient etcd, PeersFile peersFile) {
         LocalFiles files = new MachineFiles(settings, peersFile, current -> {
             etcd.use(current);
             credentialsRead.accept(current);
         });
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        return new Environment(settings.policy(), settings.reconcile(), clock, files, blocking, agreement);
+        return new RunPorts(
+                settings.policy(),
+                settings.reconcile(),
+                clock,
+                Assembly::jittered,
+                files,
+                blocking,
+                agreement,
+                sources(observing, etcd),
+                conditions,
+                rounds);
     }
 
     private Sources sources(Observing observing, HttpEtcdClient etcd) {

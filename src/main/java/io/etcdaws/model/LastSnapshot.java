@@ -71,8 +71,8 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
 
     /** Why this node saves a snapshot now; empty if it does not. */
     public static Optional<Cause> due(Observation seen) {
-        LastSnapshot known = seen.continuity().lastSnapshot();
-        return seen.continuity()
+        LastSnapshot known = seen.process().lastSnapshot();
+        return seen.process()
                 .notice()
                 .filter(notice ->
                         known.possible && notice.isCertain() && (canBeSaved(seen) || known.isReadFromDisk(seen)))
@@ -90,7 +90,7 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
     /** Whether etcd on this node must take no more writes, because the whole cluster ends. A warm pool may terminate its instances later. Before the pool, the running cluster must tag the group. */
     public static boolean endsEtcd(Observation seen) {
         return seen.group().desiredCapacity() == 0
-                && seen.continuity()
+                && seen.process()
                         .notice()
                         .filter(it -> switch (it.kind()) {
                             case TERMINATING -> true;
@@ -125,8 +125,7 @@ public record LastSnapshot(boolean possible, Optional<Attempt> attempt, boolean 
 
     private static Optional<Cause> cause(Notice notice, Observation seen) {
         if (notice.kind() == Notice.Kind.INTERRUPTED) {
-            boolean overdue =
-                    seen.hasPassed(WHILE_INTERRUPTED, seen.continuity().noticedAt());
+            boolean overdue = seen.hasPassed(WHILE_INTERRUPTED, seen.process().noticedAt());
             if (overdue || !anotherVoterStays(seen)) {
                 return Optional.of(seen.group().desiredCapacity() == 0 ? Cause.SHUTDOWN : Cause.INTERRUPTION);
             }

@@ -1,7 +1,7 @@
 package io.etcdaws.model;
 
-import io.etcdaws.model.Continuity.TagRefusal;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -49,7 +49,7 @@ public record Observation(
         PeersFileState peersFile,
         Map<Address, PeerState> peers,
         Map<MemberId, Sighting> sightings,
-        Continuity continuity,
+        ProcessFacts process,
         FoundClusters clusters) {
     /** Between a scan of the group and the start of an etcd that forms a cluster. */
     private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
@@ -71,7 +71,7 @@ public record Observation(
             PeersFileState peersFile,
             Map<Address, PeerState> peers,
             Map<MemberId, Sighting> sightings,
-            Continuity continuity) {
+            ProcessFacts process) {
         this(
                 now,
                 self,
@@ -83,7 +83,7 @@ public record Observation(
                 peersFile,
                 peers,
                 sightings,
-                continuity,
+                process,
                 ClusterFinder.find(group, self, peers));
     }
 
@@ -96,7 +96,7 @@ public record Observation(
                 && Duration.between(groupScannedAt, at).compareTo(MOST_BEFORE_FORMING) > 0;
     }
 
-    public Observation with(Continuity known) {
+    public Observation with(ProcessFacts known) {
         return new Observation(
                 now,
                 self,
@@ -125,7 +125,7 @@ public record Observation(
                 peersFile,
                 seen,
                 sightings,
-                continuity);
+                process);
     }
 
     /** This observation after a closer look at this node's data. */
@@ -141,7 +141,7 @@ public record Observation(
                 peersFile,
                 peers,
                 sightings,
-                continuity,
+                process,
                 clusters);
     }
 
@@ -155,7 +155,7 @@ public record Observation(
     }
 
     public Optional<Pause> pause() {
-        return continuity.pause();
+        return process.pause();
     }
 
     public boolean isSelf(InstanceId instance) {
@@ -218,7 +218,7 @@ public record Observation(
     }
 
     public Hooks hooks() {
-        return continuity.hooks();
+        return process.hooks();
     }
 
     /** For how long the group's answers have shown this instance in its present lifecycle state. */
@@ -228,8 +228,7 @@ public record Observation(
 
     /** Why AWS has just refused the group's tag; empty if it is time to try. */
     public Optional<String> tagRefusal() {
-        return continuity
-                .tagRefusal()
+        return process.tagRefusal()
                 .filter(refusal -> !hasPassed(TagRefusal.UNTIL_NEXT_TRY, refusal.at()))
                 .map(TagRefusal::why);
     }

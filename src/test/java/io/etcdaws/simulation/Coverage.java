@@ -84,6 +84,7 @@ public final class Coverage {
         Observation seen = round.observation().get();
         Decision without = Guard.without(Set.of(guard), () -> Decider.decide(seen, policy));
         return (without instanceof Decision.ChangeMembership || without instanceof Decision.WritePeersFile)
+                && !(round.decision().get() instanceof Decision.CompareFirst)
                 && !round.decision().get().getClass().equals(without.getClass());
     }
 

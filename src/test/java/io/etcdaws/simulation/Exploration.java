@@ -10,7 +10,6 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.MembershipChange.Remove;
@@ -18,6 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -72,8 +72,8 @@ final class Exploration {
     private static final Instant LONG_AGO = NOW.minus(Duration.ofMinutes(30));
     private static final Policy POLICY = Samples.policy(Policy.Role.MEMBER, true);
 
-    private static final Continuity FIRST_ROUND = Samples.firstRound(Optional.empty());
-    private static final Continuity SETTLED =
+    private static final ProcessFacts FIRST_ROUND = Samples.firstRound(Optional.empty());
+    private static final ProcessFacts SETTLED =
             Defaults.of(FIRST_ROUND).with("settled", true).build();
     private static final int INSTANCES = 3;
 

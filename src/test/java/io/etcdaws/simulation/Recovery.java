@@ -64,7 +64,7 @@ public final class Recovery {
     private static boolean hasSeenCluster(Program program) {
         return Optional.ofNullable(program.last)
                 .flatMap(Round::observation)
-                .flatMap(seen -> seen.continuity().clusterSeen())
+                .flatMap(seen -> seen.process().clusterSeen())
                 .isPresent();
     }
 

@@ -125,7 +125,7 @@ public final class Readiness implements RoundListener {
                 .filter(state -> state.standing() == LifecycleState.Standing.LEAVING)
                 .map(state -> "lifecycle state " + state);
         Optional<String> notice =
-                seen.continuity().notice().filter(Notice::isCertain).map(Notice::detail);
+                seen.process().notice().filter(Notice::isCertain).map(Notice::detail);
         Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
                 .filter(reason -> reason.rule().isLeaving())

@@ -191,7 +191,7 @@ public final class Status implements RoundListener {
 
     private Optional<Notice> notice() {
         return observed.flatMap(Round::observation)
-                .flatMap(seen -> seen.continuity().notice());
+                .flatMap(seen -> seen.process().notice());
     }
 
     /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */

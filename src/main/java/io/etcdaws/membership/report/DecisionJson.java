@@ -65,6 +65,14 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     @Override
+    public DecisionJson on(Decision.CompareFirst compare) {
+        // Scripts know only the released kinds.
+        return with("kind", "wait")
+                .with("waitingFor", Decision.CompareFirst.WAITING_FOR)
+                .with(compare.fix());
+    }
+
+    @Override
     public DecisionJson on(Converged converged) {
         return with(converged.content());
     }

@@ -14,16 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The actions on this node's data and on its etcd. They run on another thread, and their results never fail. */
-record DataActions(Environment environment) {
+record DataActions(RunPorts ports) {
     private static final Logger log = LoggerFactory.getLogger(DataActions.class);
 
     /** Ends a one-shot run with this message. etcd may start even if the notes about its start cannot be written. */
     CompletionStage<Outcome> allowStart(InstanceId instance, String message) {
         Outcome done = new Outcome.Last(new RunResult(ExitCode.DONE, message));
-        return environment
-                .onDisk(() -> {
-                    environment.files().claim(instance);
-                    environment.files().allowStart();
+        return ports.onDisk(() -> {
+                    ports.files().claim(instance);
+                    ports.files().allowStart();
                     return done;
                 })
                 .exceptionally(failure -> done);
@@ -31,20 +30,18 @@ record DataActions(Environment environment) {
 
     /** Notes beside the data that this instance uses it. Nobody waits for that. */
     void claim(InstanceId instance) {
-        environment.blocking().execute(() -> environment.files().claim(instance));
+        ports.blocking().execute(() -> ports.files().claim(instance));
     }
 
     /** Only periodic mode on a member stores them. Nobody waits for that. */
     void storeIfChanged(Placements known, LocalFiles.Contents stored) {
-        if (environment.isPeriodic()
-                && environment.policy().role() == Policy.Role.MEMBER
-                && !known.equals(stored.placements())) {
-            environment.blocking().execute(() -> environment.files().store(known));
+        if (ports.isPeriodic() && ports.policy().role() == Policy.Role.MEMBER && !known.equals(stored.placements())) {
+            ports.blocking().execute(() -> ports.files().store(known));
         }
     }
 
     CompletionStage<Outcome> setAside() {
-        return environment.onDisk(environment.files()::setAside).handle((where, failure) -> {
+        return ports.onDisk(ports.files()::setAside).handle((where, failure) -> {
             if (failure != null) {
                 return Outcome.failed(
                         ExitCode.PEERS_FILE, "cannot set the old data on this node aside: " + failure.getMessage());
@@ -55,7 +52,7 @@ record DataActions(Environment environment) {
     }
 
     CompletionStage<Outcome> stopEtcd() {
-        return environment.onDisk(this::endEtcd).handle((stopped, failure) -> {
+        return ports.onDisk(this::endEtcd).handle((stopped, failure) -> {
             if (failure != null) {
                 return notStopped("cannot stop the etcd on this node: " + failure.getMessage());
             }
@@ -77,7 +74,7 @@ record DataActions(Environment environment) {
      * waits for AWS and the peers, and learns why etcd must not run.
      */
     boolean endEtcd() throws IOException {
-        environment.files().allowStart();
-        return environment.files().endEtcd();
+        ports.files().allowStart();
+        return ports.files().endEtcd();
     }
 }

@@ -11,19 +11,17 @@ import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 
 /** The readings of the local files that a run needs. Each of them blocks. */
-record DiskReader(Environment environment) {
+record DiskReader(RunPorts ports) {
     /** Reads the files for a start with this node's own data. That needs no certificates. */
     Contents inspect() {
-        LocalFiles files = environment.files();
+        LocalFiles files = ports.files();
         Contents contents = files.inspect();
         return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
     }
 
     /** Begins a round. Empty if another etcd-aws process has the lock on the start of etcd. A plan changes nothing and needs no lock. */
     Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
-        return environment.isPlan() || environment.files().tryLock()
-                ? Optional.of(readBeforeProbes(last))
-                : Optional.empty();
+        return ports.isPlan() || ports.files().tryLock() ? Optional.of(readBeforeProbes(last)) : Optional.empty();
     }
 
     /**
@@ -31,20 +29,20 @@ record DiskReader(Environment environment) {
      * probes, which must be fresh.
      */
     Contents readBeforeProbes(Optional<Observation> last) throws LocalFiles.Unusable {
-        LocalFiles files = environment.files();
+        LocalFiles files = ports.files();
         Contents contents = files.read();
         Optional<Flaw> difference =
-                environment.isPeriodic() ? Flaw.provenBy(environment.agreement().get()) : Optional.empty();
+                ports.isPeriodic() ? Flaw.provenBy(ports.agreement().get()) : Optional.empty();
         boolean differs = difference
                 .filter(flaw -> contents.dataDirectory().identity().equals(Optional.of(flaw.of())))
                 .isPresent();
         boolean gone = contents.dataDirectory().isEmpty();
         boolean wasDown = last.filter(this::showsEtcdDown).isPresent();
-        if (environment.policy().role() == Role.PROXY
+        if (ports.policy().role() == Role.PROXY
                 || !(differs || gone || wasDown || contents.etcdEndedEarly() || wouldStartWithShortLog())) {
             return contents;
         }
-        if (!environment.isPeriodic() && !environment.isPlan()) {
+        if (!ports.isPeriodic() && !ports.isPlan()) {
             files.tryData();
         }
         return contents.with(files.examine().orElse(difference));
@@ -52,7 +50,7 @@ record DiskReader(Environment environment) {
 
     /** Completes an observation. An empty data directory only counts as lost if it was empty after the members listed this node as started. */
     Contents readAfterProbes(Group group) throws LocalFiles.Unusable {
-        LocalFiles files = environment.files();
+        LocalFiles files = ports.files();
         Optional<RevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
         Contents contents = files.read();
         return limit.isPresent()
@@ -71,10 +69,10 @@ record DiskReader(Environment environment) {
     /** etcd is always down before one-shot mode ends, so there it only counts together with a flaw. */
     private boolean showsEtcdDown(Observation seen) {
         return seen.ownEtcd().reportedCluster().isEmpty()
-                && (environment.isPeriodic() || seen.dataDirectory().flaw().isPresent());
+                && (ports.isPeriodic() || seen.dataDirectory().flaw().isPresent());
     }
 
     private boolean wouldStartWithShortLog() {
-        return !environment.isPeriodic() && environment.files().hasShortLog();
+        return !ports.isPeriodic() && ports.files().hasShortLog();
     }
 }

@@ -4,7 +4,6 @@ import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.round.LocalFiles.Contents;
 import io.etcdaws.membership.round.Outcome.Ending;
-import io.etcdaws.membership.round.Parts.Actuators;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -80,13 +79,14 @@ final class Enactor {
             Optional<Observation> seen,
             ActorRef<Outcome> replyTo) {
         boolean settled() {
-            return seen.filter(it -> it.continuity().settled()).isPresent();
+            return seen.filter(it -> it.process().settled()).isPresent();
         }
     }
 
     private final ActorContext<Command> context;
-    private final Workplace workplace;
-    private final Environment environment;
+    private final ActorRef<Reconciler.Command> reconciler;
+    private final ActorRef<TimeLimit.Command> timeLimit;
+    private final RunPorts ports;
     private final DataActions data;
     private final PauseConfirmer pauses;
     private final ActorRef<PeersFileWriter.Command> writer;
@@ -101,28 +101,36 @@ final class Enactor {
 
     private Enactor(
             ActorContext<Command> context,
-            Workplace workplace,
+            RunPorts ports,
+            Actuators actuators,
+            ActorRef<Reconciler.Command> reconciler,
             ActorRef<HookKeeper.Command> hookKeeper,
-            RoundListener listener) {
-        Actuators actuators = workplace.actuators();
+            ActorRef<TimeLimit.Command> timeLimit) {
         this.context = context;
-        this.workplace = workplace;
-        this.environment = workplace.environment();
-        this.data = new DataActions(environment);
-        this.pauses = new PauseConfirmer(environment, actuators.group());
+        this.reconciler = reconciler;
+        this.timeLimit = timeLimit;
+        this.ports = ports;
+        this.data = new DataActions(ports);
+        this.pauses = new PauseConfirmer(ports, actuators.group());
         this.hookKeeper = hookKeeper;
         this.writer = context.spawn(actuators.writer(), "peers-file-writer", actuators.writerDispatcher());
         this.changeCommand = actuators.changeCommand().map(runner -> context.spawn(runner, "change-command-runner"));
-        this.voteChecker = context.spawn(VoteChecker.create(workplace), "vote-checker");
-        this.members = context.spawn(
-                MemberEnactor.create(workplace, writer, voteChecker, hookKeeper, listener), "member-enactor");
-        this.tagger = context.spawn(GroupTagger.create(workplace), "group-tagger");
+        this.voteChecker = context.spawn(VoteChecker.create(ports, actuators, reconciler), "vote-checker");
+        this.members =
+                context.spawn(MemberEnactor.create(ports, actuators, writer, hookKeeper, timeLimit), "member-enactor");
+        this.tagger =
+                context.spawn(GroupTagger.create(ports, actuators.group(), reconciler, timeLimit), "group-tagger");
         context.getChildren().forEach(context::watch);
     }
 
     static Behavior<Command> create(
-            Workplace workplace, ActorRef<HookKeeper.Command> hookKeeper, RoundListener listener) {
-        return Behaviors.setup(context -> new Enactor(context, workplace, hookKeeper, listener).idle());
+            RunPorts ports,
+            Actuators actuators,
+            ActorRef<Reconciler.Command> reconciler,
+            ActorRef<HookKeeper.Command> hookKeeper,
+            ActorRef<TimeLimit.Command> timeLimit) {
+        return Behaviors.setup(
+                context -> new Enactor(context, ports, actuators, reconciler, hookKeeper, timeLimit).idle());
     }
 
     private Behavior<Command> idle() {
@@ -170,7 +178,7 @@ final class Enactor {
     }
 
     private Behavior<Command> writing(FileTask task, InitialCluster content) {
-        workplace.doing("writing the peers file");
+        timeLimit.tell(new TimeLimit.Doing("writing the peers file"));
         writer.tell(
                 new PeersFileWriter.Write(content, context.messageAdapter(PeersFileWriter.Result.class, Written::new)));
         return besideCommands()
@@ -186,16 +194,14 @@ final class Enactor {
             return onFileInPlace(task, result.message());
         }
         log.info("{}; running peers-file.on-change", result.message());
-        workplace.doing("running peers-file.on-change");
+        timeLimit.tell(new TimeLimit.Doing("running peers-file.on-change"));
         runningCommands++;
         changeCommand
                 .get()
                 .tell(new ChangeCommandRunner.Execute(
                         context.messageAdapter(ChangeCommand.Result.class, CommandRan::new)));
         // One-shot mode waits for the command. In periodic mode, it runs beside the rounds.
-        return environment.isPeriodic()
-                ? onFileInPlace(task, result.message())
-                : runningCommand(task, result.message());
+        return ports.isPeriodic() ? onFileInPlace(task, result.message()) : runningCommand(task, result.message());
     }
 
     private Behavior<Command> runningCommand(FileTask task, String written) {
@@ -213,7 +219,7 @@ final class Enactor {
     }
 
     private Behavior<Command> onFileInPlace(FileTask task, String result) {
-        if (environment.isPeriodic()) {
+        if (ports.isPeriodic()) {
             return reply(task.replyTo(), settle(task, result));
         }
         return isTooLateToForm(task)
@@ -226,32 +232,30 @@ final class Enactor {
             log.info(
                     "{}; checking the cluster every {} from now on",
                     result,
-                    Describe.duration(environment.settings().interval()));
+                    Describe.duration(ports.settings().interval()));
         }
         if (task.seen().filter(OwnData::isInUse).isPresent()) {
             data.claim(task.instance());
         }
         boolean nothingLeft =
-                task.decision() instanceof Converged || environment.policy().role() == Policy.Role.PROXY;
+                task.decision() instanceof Converged || ports.policy().role() == Policy.Role.PROXY;
         return Outcome.goOn(nothingLeft ? Ending.CONVERGED : Ending.SETTLING, result);
     }
 
     private boolean isTooLateToForm(FileTask task) {
         return task.decision() instanceof WritePeersFile write
                 && write.content().state() == InitialCluster.State.NEW
-                && task.seen()
-                        .filter(seen -> seen.isTooOldToForm(environment.now()))
-                        .isPresent();
+                && task.seen().filter(seen -> seen.isTooOldToForm(ports.now())).isPresent();
     }
 
     private Behavior<Command> observeAgain(FileTask task) {
-        return reply(
-                task.replyTo(), Outcome.goOn(Ending.START_PENDING, "checking again, because this machine was paused"));
+        String why = "checking again, because this machine was paused";
+        return reply(task.replyTo(), Outcome.goOn(Ending.START_PENDING, why).because(why));
     }
 
     /** Returns whether the file has another peer URL than the settings give. Periodic mode only warns at its start. */
     private boolean warnOfOtherPeerUrl(FileTask task, InitialCluster file) {
-        Optional<String> warning = OwnData.describeOtherPeerUrl(file, environment.policy());
+        Optional<String> warning = OwnData.describeOtherPeerUrl(file, ports.policy());
         warning.filter(text -> !task.settled()).ifPresent(log::warn);
         return warning.isPresent();
     }
@@ -260,7 +264,7 @@ final class Enactor {
 
     private Behavior<Command> draining() {
         if (!isCommandRunning()) {
-            workplace.reconciler().tell(new Reconciler.Drained());
+            reconciler.tell(new Reconciler.Drained());
         }
         return Supervisor.escalating(Command.class)
                 .onMessage(CommandRan.class, ran -> {
@@ -323,13 +327,13 @@ final class Enactor {
 
         @Override
         public Behavior<Command> on(SetAside aside) {
-            workplace.doing("setting the old data on this node aside");
+            timeLimit.tell(new TimeLimit.Doing("setting the old data on this node aside"));
             return replyLater(request.replyTo(), data.setAside());
         }
 
         @Override
         public Behavior<Command> on(StopEtcd stop) {
-            workplace.doing("stopping the etcd on this node");
+            timeLimit.tell(new TimeLimit.Doing("stopping the etcd on this node"));
             return replyLater(request.replyTo(), data.stopEtcd());
         }
 
@@ -337,6 +341,15 @@ final class Enactor {
         public Behavior<Command> on(ChangeMembership change) {
             return forward(
                     members, new MemberEnactor.Change(change, request.seen(), request.probed(), request.replyTo()));
+        }
+
+        @Override
+        public Behavior<Command> on(Decision.CompareFirst compare) {
+            if (compare.possible()) {
+                voteChecker.tell(
+                        new VoteChecker.Compare(request.seen(), compare.vote().basis()));
+            }
+            return reply(request.replyTo(), Outcome.waitFor(Decision.CompareFirst.WAITING_FOR));
         }
 
         @Override

@@ -3,10 +3,11 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.Outcome.Ending;
 import io.etcdaws.membership.rules.TagFailures;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
-import io.etcdaws.model.Continuity.TagRefusal;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -16,7 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the tag that says which cluster the group has. It tells the reconciler whether AWS refuses the tag, because the rules need that. */
-record GroupTagger(ActorContext<GroupTagger.Command> context, Workplace workplace) {
+record GroupTagger(
+        ActorContext<GroupTagger.Command> context,
+        RunPorts ports,
+        GroupActions group,
+        ActorRef<Reconciler.Command> reconciler,
+        ActorRef<TimeLimit.Command> timeLimit) {
     private static final Logger log = LoggerFactory.getLogger(GroupTagger.class);
 
     sealed interface Command {}
@@ -27,8 +33,13 @@ record GroupTagger(ActorContext<GroupTagger.Command> context, Workplace workplac
 
     private record NotTagged(Tag request, Throwable failure) implements Command {}
 
-    static Behavior<Command> create(Workplace workplace) {
-        return Behaviors.setup(context -> new GroupTagger(context, workplace).tagging(TagFailures.NONE));
+    static Behavior<Command> create(
+            RunPorts ports,
+            GroupActions group,
+            ActorRef<Reconciler.Command> reconciler,
+            ActorRef<TimeLimit.Command> timeLimit) {
+        return Behaviors.setup(
+                context -> new GroupTagger(context, ports, group, reconciler, timeLimit).tagging(TagFailures.NONE));
     }
 
     private Behavior<Command> tagging(TagFailures failures) {
@@ -42,23 +53,20 @@ record GroupTagger(ActorContext<GroupTagger.Command> context, Workplace workplac
     }
 
     private Behavior<Command> onTag(Tag request) {
-        workplace.doing("tagging the group");
+        timeLimit.tell(new TimeLimit.Doing("tagging the group"));
         Observation seen = request.seen();
         context.pipeToSelf(
-                workplace
-                        .actuators()
-                        .group()
-                        .record(
-                                seen.self(),
-                                seen.group().name(),
-                                request.decision().tag().toString()),
+                group.record(
+                        seen.self(),
+                        seen.group().name(),
+                        request.decision().tag().toString()),
                 (done, failure) -> failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
         return Behaviors.same();
     }
 
     private Behavior<Command> onTagged(Tagged tagged) {
         log.info("{}", tagged.done());
-        workplace.reconciler().tell(new Reconciler.TagAnswered(Optional.empty()));
+        reconciler.tell(new Reconciler.TagAnswered(Optional.empty()));
         tagged.request().replyTo().tell(Outcome.goOn(Ending.GROUP_CALLED, tagged.done()));
         return tagging(TagFailures.NONE);
     }
@@ -71,22 +79,20 @@ record GroupTagger(ActorContext<GroupTagger.Command> context, Workplace workplac
     }
 
     private Outcome refused(Tag request, AwsFailure why) {
-        if (request.seen().continuity().tagRefusal().isEmpty()) {
+        if (request.seen().process().tagRefusal().isEmpty()) {
             String interval = Describe.duration(TagRefusal.UNTIL_NEXT_TRY);
             log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
         }
-        workplace
-                .reconciler()
-                .tell(new Reconciler.TagAnswered(Optional.of(new TagRefusal(why.getMessage(), workplace.now()))));
+        reconciler.tell(new Reconciler.TagAnswered(Optional.of(new TagRefusal(why.getMessage(), ports.now()))));
         return Outcome.goOn(Ending.GROUP_CALLED, "the group could not be tagged");
     }
 
     /** The next round tries again. A failed round would end one-shot mode, so that mode only pauses. */
     private Outcome postponed(AwsFailure why) {
-        if (workplace.environment().isPeriodic()) {
+        if (ports.isPeriodic()) {
             return Outcome.failed(why);
         }
-        workplace.doing("waiting for AWS to accept the tag: " + why.getMessage());
+        timeLimit.tell(new TimeLimit.Doing("waiting for AWS to accept the tag: " + why.getMessage()));
         return Outcome.goOn(Ending.REFUSED, why.getMessage()).because(why.getMessage() + "; trying again");
     }
 }

@@ -17,7 +17,6 @@ import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
@@ -48,8 +47,8 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
 
     sealed interface Command {}
 
-    /** Tells the reconciler the first reading of the notices, and each change. */
-    record WatchNotices(Node self) implements Command {}
+    /** The reconciler is told if the notice has changed. */
+    record NoticesRead(Node self, NoticeWatcher.Event event) implements Command {}
 
     /** An answer about the group that is no part of an observation. It counts until the first decision. */
     record GroupSeen(Group group) implements Command {}
@@ -67,8 +66,6 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
 
     record LeadershipTransferred() implements Command {}
 
-    private record NoticesRead(Node self, NoticeWatcher.Event event) implements Command {}
-
     private record HeartbeatDue(Node self) implements Command {}
 
     private record Extended(Hold request, Optional<Throwable> failure) implements Command {}
@@ -84,14 +81,13 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     private record SnapshotEnded(Attempt attempt) implements Command {}
 
     private final TimerScheduler<Command> timers;
-    private final Workplace workplace;
+    private final RunPorts ports;
     private final GroupActions actions;
-    private final Function<ActorRef<NoticeWatcher.Event>, Behavior<NoticeWatcher.Command>> noticeWatcher;
+    private final ActorRef<Reconciler.Command> reconciler;
+    private final ActorRef<TimeLimit.Command> timeLimit;
     private final Optional<ActorRef<LastSnapshotSaver.Command>> saver;
 
-    /** Empty before the first reading. */
-    private Optional<Notices> notices = Optional.empty();
-
+    private Notices notices = Notices.NONE;
     private Hooks hooks = Hooks.UNKNOWN;
     private Instant extendedAt = Instant.MIN;
     private Instant completeAgainAt = Instant.MAX;
@@ -104,34 +100,37 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     private HookKeeper(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Workplace workplace,
-            Function<ActorRef<NoticeWatcher.Event>, Behavior<NoticeWatcher.Command>> noticeWatcher) {
+            RunPorts ports,
+            Actuators actuators,
+            ActorRef<Reconciler.Command> reconciler,
+            ActorRef<TimeLimit.Command> timeLimit) {
         super(context);
         this.timers = timers;
-        this.workplace = workplace;
-        this.actions = workplace.actuators().group();
-        this.noticeWatcher = noticeWatcher;
+        this.ports = ports;
+        this.actions = actuators.group();
+        this.reconciler = reconciler;
+        this.timeLimit = timeLimit;
         ActorRef<Attempt> ended = context.messageAdapter(Attempt.class, SnapshotEnded::new);
-        this.saver = workplace
-                .actuators()
+        this.saver = actuators
                 .snapshots()
-                .map(snapshots -> context.spawn(
-                        LastSnapshotSaver.create(workplace.environment(), snapshots, ended), "last-snapshot-saver"));
+                .map(snapshots ->
+                        context.spawn(LastSnapshotSaver.create(ports, snapshots, ended), "last-snapshot-saver"));
         saver.ifPresent(context::watch);
         this.lastSnapshot = saver.isPresent() ? LastSnapshot.NONE_YET : LastSnapshot.IMPOSSIBLE;
     }
 
     static Behavior<Command> create(
-            Workplace workplace,
-            Function<ActorRef<NoticeWatcher.Event>, Behavior<NoticeWatcher.Command>> noticeWatcher) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new HookKeeper(context, timers, workplace, noticeWatcher)));
+            RunPorts ports,
+            Actuators actuators,
+            ActorRef<Reconciler.Command> reconciler,
+            ActorRef<TimeLimit.Command> timeLimit) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new HookKeeper(context, timers, ports, actuators, reconciler, timeLimit)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(WatchNotices.class, this::onWatchNotices)
                 .onMessage(NoticesRead.class, this::onNoticesRead)
                 .onMessage(LeadershipTransferred.class, this::onLeadershipTransferred)
                 .onMessage(GroupSeen.class, this::onGroupSeen)
@@ -153,35 +152,19 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
 
     // Notices.
 
-    private Behavior<Command> onWatchNotices(WatchNotices watch) {
-        var subscriber =
-                getContext().messageAdapter(NoticeWatcher.Event.class, event -> new NoticesRead(watch.self(), event));
-        getContext().watch(getContext().spawn(noticeWatcher.apply(subscriber), "notice-watcher"));
-        return this;
-    }
-
     private Behavior<Command> onNoticesRead(NoticesRead read) {
-        Notices heard = notices().after(read.event(), workplace.now());
-        boolean changed = !heard.equals(notices());
-        if (changed) {
+        Notices heard = notices.after(read.event(), ports.now());
+        if (!heard.equals(notices)) {
+            notices = heard;
             startHeartbeats(read.self());
+            reconciler.tell(new Reconciler.NoticeChanged(heard.notice()));
         }
-        if (notices.isEmpty()) {
-            workplace.reconciler().tell(new Reconciler.NoticesRead(heard.notice()));
-        } else if (changed) {
-            workplace.reconciler().tell(new Reconciler.NoticeChanged(heard.notice()));
-        }
-        notices = Optional.of(heard);
         return this;
     }
 
     private Behavior<Command> onLeadershipTransferred(LeadershipTransferred transferred) {
-        notices = notices.map(Notices::afterTransfer);
+        notices = notices.afterTransfer();
         return this;
-    }
-
-    private Notices notices() {
-        return notices.orElse(Notices.NONE);
     }
 
     // The steps of a round.
@@ -192,7 +175,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     }
 
     private Behavior<Command> onRoundBegan(RoundBegan began) {
-        if (!workplace.now().isBefore(completeAgainAt)) {
+        if (!ports.now().isBefore(completeAgainAt)) {
             completeAgainAt = Instant.MAX;
             hooks = hooks.withNoneHandled();
         }
@@ -204,16 +187,16 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
         askedForHook &= hooks.state().equals(found.lifecycle());
         hooks = hooks.in(found.lifecycle(), found.now());
         lastSnapshot = lastSnapshot.in(found.group());
-        Observation seen = notices().addTo(found, hooks, lastSnapshot);
+        Observation seen = notices.addTo(found, hooks, lastSnapshot);
         // No notice announces that the root volume is replaced.
         if (seen.waitsAt(Transition.TERMINATING) && !timers.isTimerActive(HeartbeatDue.class)) {
             startHeartbeats(seen.self());
         }
-        if (workplace.environment().isPeriodic() && !askedForHook && TerminateHook.needsConfirmation(seen)) {
+        if (ports.isPeriodic() && !askedForHook && TerminateHook.needsConfirmation(seen)) {
             askForTerminateHook(seen);
         }
         saver.ifPresent(it -> saveIfDue(it, seen));
-        workplace.reconciler().tell(new Reconciler.Reviewed(seen));
+        reconciler.tell(new Reconciler.Reviewed(seen));
         return this;
     }
 
@@ -241,7 +224,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
                     "group {} has no terminate hook of etcd-aws, so this node cannot delay its termination",
                     checked.seen().group().name());
             hooks = hooks.withoutTerminateHook();
-            workplace.reconciler().tell(new Reconciler.DecideSoon());
+            reconciler.tell(new Reconciler.DecideSoon());
         }
         return this;
     }
@@ -271,7 +254,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
         saving = false;
         lastSnapshot = lastSnapshot.with(ended.attempt());
         if (ended.attempt().failure().isEmpty()) {
-            workplace.reconciler().tell(new Reconciler.DecideSoon());
+            reconciler.tell(new Reconciler.DecideSoon());
         }
         return this;
     }
@@ -279,14 +262,14 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     // Extending a hook.
 
     private void startHeartbeats(Node self) {
-        if (workplace.environment().isPeriodic()) {
+        if (ports.isPeriodic()) {
             timers.startTimerWithFixedDelay(HeartbeatDue.class, new HeartbeatDue(self), BETWEEN_HEARTBEATS);
         }
     }
 
     private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
         group.filter(it -> TerminateHook.isExtended(
-                        new TerminateHook.Known(notices().notice(), it, hooks, lastSnapshot, decision)))
+                        new TerminateHook.Known(notices.notice(), it, hooks, lastSnapshot, decision)))
                 .filter(it -> isUnextendedFor(OVERDUE))
                 .ifPresent(it -> actions.hold(due.self(), it.name(), Transition.TERMINATING)
                         .whenComplete((done, failure) -> {
@@ -300,7 +283,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     }
 
     private boolean isUnextendedFor(Duration time) {
-        return Duration.between(extendedAt, workplace.now()).compareTo(time) >= 0;
+        return Duration.between(extendedAt, ports.now()).compareTo(time) >= 0;
     }
 
     private Behavior<Command> onHold(Hold hold) {
@@ -308,7 +291,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
             hold.replyTo().tell(Outcome.waitFor(hold.decision().waitingFor()));
             return this;
         }
-        workplace.doing("extending the lifecycle action");
+        timeLimit.tell(new TimeLimit.Doing("extending the lifecycle action"));
         getContext()
                 .pipeToSelf(
                         actions.hold(
@@ -325,7 +308,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
             hold.replyTo()
                     .tell(Outcome.failed(AwsFailure.unwrap(extended.failure().get())));
         } else {
-            extendedAt = workplace.now();
+            extendedAt = ports.now();
             hold.replyTo().tell(Outcome.waitFor(hold.decision().waitingFor()));
         }
         return this;
@@ -334,7 +317,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     // Completing a hook.
 
     private Behavior<Command> onComplete(Complete complete) {
-        workplace.doing("completing the lifecycle action");
+        timeLimit.tell(new TimeLimit.Doing("completing the lifecycle action"));
         getContext()
                 .pipeToSelf(
                         actions.complete(
@@ -363,7 +346,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
 
     private Behavior<Command> handled(Complete request, Outcome outcome) {
         hooks = hooks.withHandled(request.transition());
-        completeAgainAt = workplace.now().plus(UNTIL_COMPLETED_AGAIN);
+        completeAgainAt = ports.now().plus(UNTIL_COMPLETED_AGAIN);
         request.replyTo().tell(outcome);
         return this;
     }

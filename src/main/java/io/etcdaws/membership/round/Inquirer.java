@@ -5,7 +5,6 @@ import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.NoticeWatcher;
 import io.etcdaws.membership.round.LocalFiles.Contents;
 import io.etcdaws.membership.round.Outcome.Ending;
-import io.etcdaws.membership.round.Parts.Sources;
 import io.etcdaws.membership.rules.AwsOutage;
 import io.etcdaws.membership.rules.Recheck;
 import io.etcdaws.model.Examination;
@@ -16,15 +15,12 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -82,42 +78,41 @@ public final class Inquirer {
 
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
-    private final Environment environment;
-    private final Sources sources;
+    private final RunPorts ports;
     private final CompletableFuture<RunResult> failure;
     private final Narrator narrator;
     private final RoundReporter reporter;
     private final Pacing pacing;
-    private final ActorRef<MetadataReader.Command> metadata;
+    private final ActorRef<Identifier.Command> identifier;
     private final ActorRef<Observer.Command> observer;
 
     private Inquirer(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Environment environment,
-            Sources sources,
-            OpenConditions conditions,
+            RunPorts ports,
             CompletableFuture<RunResult> failure) {
         this.context = context;
         this.timers = timers;
-        this.environment = environment;
-        this.sources = sources;
+        this.ports = ports;
         this.failure = failure;
-        this.narrator = new Narrator(environment.settings().mode(), Level.DEBUG);
-        this.reporter = new RoundReporter(environment, narrator, conditions, RoundListener.NONE);
-        this.pacing = new Pacing(environment.settings(), UnaryOperator.identity(), environment.now());
-        this.metadata = context.spawn(sources.metadataReader(), "metadata-reader");
-        ActorRef<GroupScanner.Command> scanner = context.spawn(sources.groupScanner(), "group-scanner");
+        this.narrator = new Narrator(ports.settings().mode(), Level.DEBUG);
+        this.reporter = new RoundReporter(ports, narrator);
+        this.pacing = new Pacing(ports.settings(), ports.jitter(), ports.now());
+        ActorRef<MetadataReader.Command> metadata =
+                context.spawn(ports.sources().metadataReader(), "metadata-reader");
+        var notices = context.messageAdapter(NoticeWatcher.Event.class, NoticesRead::new);
+        this.identifier = context.spawn(
+                Identifier.create(ports, metadata, (self, event) -> notices.tell(event), Level.DEBUG), "identifier");
+        ActorRef<GroupScanner.Command> scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         ActorRef<Awaited> progress = context.messageAdapter(Awaited.class, Awaiting::new);
-        this.observer = context.spawn(Observer.create(environment, sources, scanner, progress), "observer");
-        List.of(metadata, scanner, observer).forEach(context::watch);
+        this.observer = context.spawn(Observer.create(ports, scanner, progress), "observer");
+        context.getChildren().forEach(context::watch);
     }
 
     /** Completes {@code failure} if a request cannot be answered. */
-    public static Behavior<Command> create(
-            Environment environment, Sources sources, OpenConditions conditions, CompletableFuture<RunResult> failure) {
-        Behavior<Command> inquirer = Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new Inquirer(context, timers, environment, sources, conditions, failure).unidentified()));
+    public static Behavior<Command> create(RunPorts ports, CompletableFuture<RunResult> failure) {
+        Behavior<Command> inquirer = Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new Inquirer(context, timers, ports, failure).unidentified()));
         return Supervisor.of(Command.class, inquirer, failure::complete);
     }
 
@@ -126,12 +121,12 @@ public final class Inquirer {
     }
 
     private Behavior<Command> identify(Look look) {
-        metadata.tell(new MetadataReader.Read(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        identifier.tell(new Identifier.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return identifying(begin(look, Notices.NONE));
     }
 
     private Inquiry begin(Look look, Notices notices) {
-        timers.startSingleTimer(new TimedOut(), environment.settings().timeout());
+        timers.startSingleTimer(new TimedOut(), ports.settings().timeout());
         return new Inquiry(look, notices, Awaited.METADATA, Optional.empty());
     }
 
@@ -143,24 +138,13 @@ public final class Inquirer {
 
     private Behavior<Command> onMetadataRead(Inquiry inquiry, MetadataReader.Reply reply) {
         return reply.fold(
-                identified -> onIdentified(inquiry, identified.node()),
+                identified -> read(inquiry, identified.node()),
                 failed -> fail(new RunResult(ExitCode.METADATA, failed.message())));
-    }
-
-    /** A member waits for the first reading of its notices. */
-    private Behavior<Command> onIdentified(Inquiry inquiry, Node self) {
-        narrator.logIdentity(self);
-        if (environment.policy().role() == Policy.Role.PROXY) {
-            return read(inquiry, self);
-        }
-        var subscriber = context.messageAdapter(NoticeWatcher.Event.class, NoticesRead::new);
-        context.watch(context.spawn(sources.noticeWatcher().apply(subscriber), "notice-watcher"));
-        return answering(inquiry, noticed -> read(noticed, self)).build();
     }
 
     private Behavior<Command> read(Inquiry inquiry, Node self) {
         context.pipeToSelf(
-                environment.onDisk(() -> new DiskReader(environment).readBeforeProbes(Optional.empty())),
+                ports.onDisk(() -> new DiskReader(ports).readBeforeProbes(Optional.empty())),
                 (files, failed) -> failed == null ? new FilesRead(files) : new FilesFailed(failed));
         return reading(inquiry.awaiting(Awaited.DISK), self);
     }
@@ -177,7 +161,7 @@ public final class Inquirer {
         var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
         observer.tell(new Observer.Observe(
                 self,
-                Memory.blank().with(files.placements()),
+                GroupHistory.blank().with(files.placements()),
                 examination,
                 GroupScanner.Depth.FULL,
                 Optional.empty(),
@@ -199,10 +183,10 @@ public final class Inquirer {
         if (!(cause instanceof AwsFailure why)) {
             return fail(DiskReader.explain(cause));
         }
-        Instant now = environment.now();
+        Instant now = ports.now();
         Optional<Instant> since =
                 Optional.of(inquiry.unlistedSince().orElse(now)).filter(any -> why.isUnlisted());
-        Policy policy = environment.policy();
+        Policy policy = ports.policy();
         AwsOutage.Next next = new AwsOutage(inquiry.notices().notice(), false, since, false).next(now, policy);
         if (next != AwsOutage.Next.ASK_AGAIN) {
             return fail(RunResult.of(why));
@@ -229,7 +213,7 @@ public final class Inquirer {
     private Behavior<Command> idle(Node self, Notices notices) {
         return anyState()
                 .onMessage(Look.class, look -> read(begin(look, notices), self))
-                .onMessage(NoticesRead.class, read -> idle(self, notices.after(read.event(), environment.now())))
+                .onMessage(NoticesRead.class, read -> idle(self, notices.after(read.event(), ports.now())))
                 .build();
     }
 
@@ -244,9 +228,9 @@ public final class Inquirer {
 
     /** The handlers of each state in which a request is being answered. After news, {@code next} continues. */
     private BehaviorBuilder<Command> answering(Inquiry inquiry, Function<Inquiry, Behavior<Command>> next) {
-        Duration timeout = environment.settings().timeout();
+        Duration timeout = ports.settings().timeout();
         return anyState()
-                .onMessage(NoticesRead.class, read -> next.apply(inquiry.after(read.event(), environment.now())))
+                .onMessage(NoticesRead.class, read -> next.apply(inquiry.after(read.event(), ports.now())))
                 .onMessage(Awaiting.class, awaiting -> next.apply(inquiry.awaiting(awaiting.what())))
                 .onMessage(TimedOut.class, timedOut -> fail(RunResult.timedOutUndecided(timeout, inquiry.awaited())));
     }

@@ -2,7 +2,7 @@ package io.etcdaws.membership.round;
 
 import static io.etcdaws.model.LastSnapshot.mayStopEtcd;
 
-import io.etcdaws.membership.round.Parts.SnapshotSaver;
+import io.etcdaws.membership.round.Actuators.SnapshotSaver;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.LastSnapshot.Attempt;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * are saved from its files.
  */
 record LastSnapshotSaver(
-        ActorContext<Command> context, Environment environment, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+        ActorContext<Command> context, RunPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
     private static final Logger log = LoggerFactory.getLogger(LastSnapshotSaver.class);
 
     sealed interface Command {}
@@ -48,8 +48,8 @@ record LastSnapshotSaver(
 
     private record Failed(Throwable failure) implements Command {}
 
-    static Behavior<Command> create(Environment environment, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
-        return Behaviors.setup(context -> new LastSnapshotSaver(context, environment, snapshots, replyTo).idle());
+    static Behavior<Command> create(RunPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+        return Behaviors.setup(context -> new LastSnapshotSaver(context, ports, snapshots, replyTo).idle());
     }
 
     private Behavior<Command> idle() {
@@ -82,7 +82,7 @@ record LastSnapshotSaver(
     }
 
     private Behavior<Command> examine(Save save, Observation latest, Optional<String> streamed) {
-        await(environment.onDisk(environment.files()::examine), Examined::new);
+        await(ports.onDisk(ports.files()::examine), Examined::new);
         return examining(save, latest, streamed);
     }
 
@@ -99,18 +99,18 @@ record LastSnapshotSaver(
      */
     private Behavior<Command> stopping(Save save, boolean mayStop, Optional<String> streamed) {
         ClusterId cluster = save.seen().dataDirectory().cluster().orElseThrow();
-        CompletionStage<Boolean> stopped = environment.onDisk(() -> {
+        CompletionStage<Boolean> stopped = ports.onDisk(() -> {
             if (mayStop) {
-                new DataActions(environment).endEtcd();
+                new DataActions(ports).endEtcd();
             }
-            return environment.files().stoppedRevision(cluster).isPresent();
+            return ports.files().stoppedRevision(cluster).isPresent();
         });
         return savingLast(save, stopped.thenCompose(down -> down ? saveFiles(save, streamed) : withoutFiles(streamed)));
     }
 
     private CompletionStage<String> saveFiles(Save save, Optional<String> streamed) {
         streamed.ifPresent(saved -> log.info("{}; stopped etcd, so that it takes no more writes", saved));
-        return snapshots.save(save.seen(), Optional.of(environment.files()));
+        return snapshots.save(save.seen(), Optional.of(ports.files()));
     }
 
     private static CompletionStage<String> withoutFiles(Optional<String> streamed) {
@@ -141,7 +141,7 @@ record LastSnapshotSaver(
 
     private Behavior<Command> onSaved(Save save, String description) {
         log.info("{}", description);
-        replyTo.tell(new Attempt(save.cause(), environment.now(), Optional.empty()));
+        replyTo.tell(new Attempt(save.cause(), ports.now(), Optional.empty()));
         return idle();
     }
 
@@ -149,7 +149,7 @@ record LastSnapshotSaver(
         if (!lastFailure(save).equals(Optional.of(why))) {
             log.warn("cannot save a last snapshot: {}; trying again", why);
         }
-        replyTo.tell(new Attempt(save.cause(), environment.now(), Optional.of(why)));
+        replyTo.tell(new Attempt(save.cause(), ports.now(), Optional.of(why)));
         return idle();
     }
 
@@ -161,6 +161,6 @@ record LastSnapshotSaver(
     }
 
     private static Optional<String> lastFailure(Save save) {
-        return save.seen().continuity().lastSnapshot().attempt().flatMap(Attempt::failure);
+        return save.seen().process().lastSnapshot().attempt().flatMap(Attempt::failure);
     }
 }

@@ -5,7 +5,6 @@ import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.round.Outcome.Ending;
-import io.etcdaws.membership.rules.comparison.NewVotes;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -32,11 +31,11 @@ import org.slf4j.LoggerFactory;
 /** Carries out a decision about the members. It prepares the change, lets the {@link MembershipChanger} make it, and audits it. */
 record MemberEnactor(
         ActorContext<Command> context,
-        Workplace workplace,
+        RunPorts ports,
+        Actuators actuators,
         ActorRef<PeersFileWriter.Command> writer,
-        ActorRef<VoteChecker.Command> voteChecker,
         ActorRef<HookKeeper.Command> hookKeeper,
-        RoundListener listener) {
+        ActorRef<TimeLimit.Command> timeLimit) {
     private static final Logger log = LoggerFactory.getLogger(MemberEnactor.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
@@ -66,14 +65,13 @@ record MemberEnactor(
     private record History(Optional<ActorRef<MembershipChanger.Command>> changer, int refusals) {}
 
     static Behavior<Command> create(
-            Workplace workplace,
+            RunPorts ports,
+            Actuators actuators,
             ActorRef<PeersFileWriter.Command> writer,
-            ActorRef<VoteChecker.Command> voteChecker,
             ActorRef<HookKeeper.Command> hookKeeper,
-            RoundListener listener) {
-        return Behaviors.setup(
-                context -> new MemberEnactor(context, workplace, writer, voteChecker, hookKeeper, listener)
-                        .idle(new History(Optional.empty(), 0)));
+            ActorRef<TimeLimit.Command> timeLimit) {
+        return Behaviors.setup(context -> new MemberEnactor(context, ports, actuators, writer, hookKeeper, timeLimit)
+                .idle(new History(Optional.empty(), 0)));
     }
 
     private Behavior<Command> idle(History history) {
@@ -85,16 +83,8 @@ record MemberEnactor(
 
     private Behavior<Command> onChange(Change change, History history) {
         ChangeMembership decision = change.decision();
-        if (NewVotes.needsComparison(decision.change(), decision.basis(), change.seen())) {
-            boolean possible = !NewVotes.lacksWitnesses(decision.basis());
-            if (possible) {
-                voteChecker.tell(new VoteChecker.Compare(change.seen(), decision.basis()));
-            }
-            if (!possible || workplace.actuators().comparer().isPresent()) {
-                return reply(change.replyTo(), Outcome.waitFor("a comparison of the members' data"), history);
-            }
-        }
-        workplace.doing("asking etcd to " + decision.change() + " (it may still take effect; run again to continue)");
+        timeLimit.tell(new TimeLimit.Doing(
+                "asking etcd to " + decision.change() + " (it may still take effect; run again to continue)"));
         return decision.reason().rule().isLeaving() ? changing(change, history) : checkingFile(change, history);
     }
 
@@ -117,10 +107,9 @@ record MemberEnactor(
 
     /** Comes before the removal, so that no crash can hide a rebuild from the limit. */
     private Behavior<Command> recordingRebuild(Change removal, History history) {
-        Environment environment = workplace.environment();
         MemberId member = removal.decision().change().changedMember().orElseThrow();
-        CompletionStage<MemberId> recorded = environment.onDisk(() -> {
-            environment.files().recordRebuild(member);
+        CompletionStage<MemberId> recorded = ports.onDisk(() -> {
+            ports.files().recordRebuild(member);
             return member;
         });
         context.pipeToSelf(
@@ -151,7 +140,7 @@ record MemberEnactor(
 
     private Behavior<Command> transferring(Transfer transfer, History history) {
         TransferLeadership move = transfer.decision();
-        workplace.doing("transferring the leadership to " + move.to());
+        timeLimit.tell(new TimeLimit.Doing("transferring the leadership to " + move.to()));
         ActorRef<MembershipChanger.Command> changer =
                 changer(history, transfer.seen().self());
         // Only the leader's node decides this, and the leader is the first healthy voter.
@@ -171,7 +160,7 @@ record MemberEnactor(
 
     private ActorRef<MembershipChanger.Command> changer(History history, Node self) {
         return history.changer().orElseGet(() -> {
-            var changer = context.spawn(workplace.actuators().changer().apply(self), "membership-changer");
+            var changer = context.spawn(actuators.changer().apply(self), "membership-changer");
             context.watch(changer);
             return changer;
         });
@@ -197,10 +186,10 @@ record MemberEnactor(
             case LOCKED, OVERTAKEN -> false;
         };
         if (wasTried) {
-            Instant at = workplace.environment().clock().toWallClock(workplace.now());
+            Instant at = ports.clock().toWallClock(ports.now());
             Audit audit = new Audit(at, change.seen().self(), change.decision(), outcome);
             AUDIT.info("audit {}", audit.toJson());
-            listener.onChangeTried(audit);
+            ports.listener().onChangeTried(audit);
         }
     }
 
@@ -234,14 +223,12 @@ record MemberEnactor(
     }
 
     private Outcome refused(ChangeOutcome refusal, int refusals) {
-        Environment environment = workplace.environment();
-        boolean mayRetry =
-                environment.isPeriodic() || refusals < environment.settings().refusals();
+        boolean mayRetry = ports.isPeriodic() || refusals < ports.settings().refusals();
         if (refusal.permanent() || !mayRetry) {
             return Outcome.failed(ExitCode.ETCD_REFUSED, "etcd refused the membership change: " + refusal.detail());
         }
         log.info("etcd refused the change for now: {}; trying again", refusal.detail());
-        workplace.doing("waiting for etcd to accept the change: " + refusal.detail());
+        timeLimit.tell(new TimeLimit.Doing("waiting for etcd to accept the change: " + refusal.detail()));
         return Outcome.goOn(Ending.REFUSED, "etcd refused the change for now: " + refusal.detail());
     }
 

@@ -10,7 +10,6 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -50,10 +49,6 @@ final class Narrator {
     Narrator(Mode mode, Level ofSights) {
         this.ofSights = ofSights;
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
-    }
-
-    void logIdentity(Node self) {
-        log.atLevel(ofSights).log("this node is {} at {} in {}", self.id(), self.address(), self.zone());
     }
 
     void logObservation(Observation observation) {

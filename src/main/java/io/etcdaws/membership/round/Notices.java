@@ -39,6 +39,6 @@ record Notices(Optional<Notice> notice, Instant since, boolean transferred) {
     }
 
     Observation addTo(Observation seen, Hooks hooks, LastSnapshot lastSnapshot) {
-        return seen.with(seen.continuity().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
+        return seen.with(seen.process().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
     }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
@@ -9,6 +8,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Instance;
@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  * The answers that an observation has got so far. It says which instances must still be looked up, and puts the observation together. It
  * does no input or output, and has no rules.
  *
- * @param memory includes the scan of this group
+ * @param history includes the scan of this group
  * @param lookUp empty until EC2 has answered, because a missing answer does not mean "not found"
  */
 record ObservationDraft(
         Node self,
         Policy policy,
-        Memory memory,
+        GroupHistory history,
         Group group,
         Map<Address, PeerState> peers,
         Optional<LookUpAnswer> lookUp) {
@@ -61,16 +61,16 @@ record ObservationDraft(
 
     record LookUpAnswer(LookUps asked, GroupSource.Instances found, Instant at) {}
 
-    /** The observation, and the memory for the next one. */
-    record Finished(Observation seen, Memory memory) {}
+    /** The observation, and the history for the next one. */
+    record Finished(Observation seen, GroupHistory history) {}
 
     ObservationDraft probed(Map<Address, PeerState> states) {
-        return new ObservationDraft(self, policy, memory, group, states, lookUp);
+        return new ObservationDraft(self, policy, history, group, states, lookUp);
     }
 
     ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, Instant at) {
         return new ObservationDraft(
-                self, policy, memory, group, peers, Optional.of(new LookUpAnswer(asked, found, at)));
+                self, policy, history, group, peers, Optional.of(new LookUpAnswer(asked, found, at)));
     }
 
     /** The instances to look up after all probes. One that was looked up less than {@code maxAge} ago is left out. */
@@ -83,7 +83,7 @@ record ObservationDraft(
         Set<InstanceId> ids = new HashSet<>();
         Set<Address> addresses = new HashSet<>();
         for (Member member : members().values()) {
-            if (!wasReadAfter(outdated, memory.sightings().get(member.id()))
+            if (!wasReadAfter(outdated, history.sightings().get(member.id()))
                     && inGroup(member).isEmpty()) {
                 InstanceId.fromName(member.name())
                         .ifPresentOrElse(ids::add, () -> member.peerUrls().forEach(url -> addresses.add(url.host())));
@@ -92,7 +92,7 @@ record ObservationDraft(
         }
         for (InstanceId id : lost()) {
             if (group.find(id).isEmpty()
-                    && !wasReadAfter(outdated, memory.periodic().lost().get(id))) {
+                    && !wasReadAfter(outdated, history.pending().lost().get(id))) {
                 ids.add(id);
             }
         }
@@ -104,7 +104,7 @@ record ObservationDraft(
     }
 
     Finished finish(Instant now, LocalFiles.Contents files, Optional<Pause> pause) {
-        Memory learned = learn(now);
+        GroupHistory learned = learn(now);
         Observation seen = new Observation(
                 now,
                 self,
@@ -116,17 +116,18 @@ record ObservationDraft(
                 files.peersFileOf(self),
                 peers,
                 learned.sightings(),
-                continuity(learned, files, pause, now));
+                process(learned, files, pause, now));
         return new Finished(seen, learned.with(learned.placements().after(seen)));
     }
 
-    private Memory learn(Instant now) {
+    private GroupHistory learn(Instant now) {
         Map<MemberId, Sighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
         reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
-        Memory learned = memory.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
-        PeriodicMemory periodic = memory.periodic()
+        GroupHistory learned =
+                history.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
+        PendingChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
@@ -134,11 +135,11 @@ record ObservationDraft(
     }
 
     /** Leaves the notices and the results of this node's actions blank, because other actors know them. */
-    private Continuity continuity(Memory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
-        PeriodicMemory periodic = learned.periodic();
+    private ProcessFacts process(GroupHistory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
+        PendingChanges periodic = learned.pending();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
-        return new Continuity(
+        return new ProcessFacts(
                 false,
                 learned.clusterSeen(),
                 Optional.empty(),
@@ -158,7 +159,7 @@ record ObservationDraft(
 
     /** Empty in one-shot mode, which has no earlier answer. */
     private Set<InstanceId> lost() {
-        return policy.periodic().isPresent() ? memory.periodic().lostBy(group) : Set.of();
+        return policy.periodic().isPresent() ? history.pending().lostBy(group) : Set.of();
     }
 
     private Map<InstanceId, Sighting> readsOfLost() {
@@ -203,7 +204,7 @@ record ObservationDraft(
                 .or(() -> lookUp.filter(it -> it.asked().covers(member))
                         .map(it -> sighting(id.flatMap(group::find), id.flatMap(this::found))
                                 .orElse(Sighting.once(id, InstanceState.NOT_FOUND, false, it.at()))))
-                .or(() -> Optional.ofNullable(memory.sightings().get(member.id())));
+                .or(() -> Optional.ofNullable(history.sightings().get(member.id())));
     }
 
     /** It counts only if no instance has the member's address now: the member may have moved with its network interface. */
@@ -211,12 +212,12 @@ record ObservationDraft(
         return peers.values().stream()
                 .filter(peer -> peer.reportedMembers().contains(member))
                 .flatMap(peer -> peer.reportedCluster().stream())
-                .flatMap(cluster -> memory.placements().instanceOf(member, cluster).stream())
+                .flatMap(cluster -> history.placements().instanceOf(member, cluster).stream())
                 .findFirst();
     }
 
     private Optional<Sighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
-        return inGroup.map(it -> Sighting.once(Optional.of(it.id()), it.state(), true, memory.groupScannedAt()))
+        return inGroup.map(it -> Sighting.once(Optional.of(it.id()), it.state(), true, history.groupScannedAt()))
                 .or(() -> lookUp.flatMap(answer ->
                         inEc2.map(it -> Sighting.once(Optional.of(it.id()), it.state(), false, answer.at()))));
     }

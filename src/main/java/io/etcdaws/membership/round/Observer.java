@@ -4,7 +4,6 @@ import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
-import io.etcdaws.membership.round.Parts.Sources;
 import io.etcdaws.membership.rules.Recheck;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
@@ -45,7 +44,7 @@ final class Observer {
      */
     record Observe(
             Node self,
-            Memory memory,
+            GroupHistory history,
             Examination examination,
             Depth depth,
             Optional<Group> lastGroup,
@@ -71,10 +70,10 @@ final class Observer {
     /**
      * The observation. It still lacks the notices, and the results of this node's actions.
      *
-     * @param memory for the next request
+     * @param history for the next request
      * @param probed where each peer was asked
      */
-    record Found(Observation seen, Memory memory, Map<Address, Endpoint> probed) implements Reply {
+    record Found(Observation seen, GroupHistory history, Map<Address, Endpoint> probed) implements Reply {
         @Override
         public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
             return found.apply(this);
@@ -97,33 +96,27 @@ final class Observer {
     private record Task(long id, Observe request, PauseSighting pause) {}
 
     private final ActorContext<Command> context;
-    private final Environment environment;
-    private final Sources sources;
+    private final RunPorts ports;
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<Awaited> progress;
     private final Map<Endpoint, ActorRef<PeerProber.Command>> probers = new LinkedHashMap<>();
 
     private Observer(
             ActorContext<Command> context,
-            Environment environment,
-            Sources sources,
+            RunPorts ports,
             ActorRef<GroupScanner.Command> scanner,
             ActorRef<Awaited> progress) {
         this.context = context;
-        this.environment = environment;
-        this.sources = sources;
+        this.ports = ports;
         this.scanner = scanner;
         this.progress = progress;
     }
 
     /** Tells {@code progress} what it waits for. */
     static Behavior<Command> create(
-            Environment environment,
-            Sources sources,
-            ActorRef<GroupScanner.Command> scanner,
-            ActorRef<Awaited> progress) {
-        return Behaviors.setup(
-                context -> new Observer(context, environment, sources, scanner, progress).idle(0, PauseSighting.NONE));
+            RunPorts ports, ActorRef<GroupScanner.Command> scanner, ActorRef<Awaited> progress) {
+
+        return Behaviors.setup(context -> new Observer(context, ports, scanner, progress).idle(0, PauseSighting.NONE));
     }
 
     private Behavior<Command> idle(long lastId, PauseSighting pause) {
@@ -135,7 +128,7 @@ final class Observer {
     private Behavior<Command> begin(Task task) {
         Optional<Group> lastGroup = task.request().lastGroup();
         return lastGroup.isPresent()
-                ? probeGroup(task, lastGroup.get(), task.request().memory())
+                ? probeGroup(task, lastGroup.get(), task.request().history())
                 : scanning(task);
     }
 
@@ -150,18 +143,18 @@ final class Observer {
     }
 
     private Behavior<Command> onScanned(Task task, GroupScanner.ScanReply reply) {
-        Memory memory = task.request().memory();
+        GroupHistory history = task.request().history();
         return reply.fold(
-                scanned -> probeGroup(task, scanned.group(), memory.withScan(scanned.group(), scanned.at())),
+                scanned -> probeGroup(task, scanned.group(), history.withScan(scanned.group(), scanned.at())),
                 failed -> fail(task, failed.failure()));
     }
 
-    private Behavior<Command> probeGroup(Task task, Group group, Memory memory) {
+    private Behavior<Command> probeGroup(Task task, Group group, GroupHistory history) {
         progress.tell(Awaited.PEERS);
         Node self = task.request().self();
-        Probes probes = Probes.of(group, self, environment.policy().role(), sources.endpoints());
-        ObservationDraft draft =
-                new ObservationDraft(self, environment.policy(), memory, group, Map.of(), Optional.empty());
+        Probes probes =
+                Probes.of(group, self, ports.policy().role(), ports.sources().endpoints());
+        ObservationDraft draft = new ObservationDraft(self, ports.policy(), history, group, Map.of(), Optional.empty());
         return probing(task, draft, probes);
     }
 
@@ -191,13 +184,12 @@ final class Observer {
                                 result.peer().address(),
                                 result.state(),
                                 task.request().terminated(),
-                                sources.endpoints()))
+                                ports.sources().endpoints()))
                 : Behaviors.same();
     }
 
     private Behavior<Command> lookingUp(Task task, ObservationDraft draft, Probes probes) {
-        LookUps needed =
-                draft.lookUpsNeeded(environment.now(), environment.settings().lookUpMaxAge());
+        LookUps needed = draft.lookUpsNeeded(ports.now(), ports.settings().lookUpMaxAge());
         if (needed.isEmpty() || task.request().lastGroup().isPresent()) {
             return reading(task, draft, probes);
         }
@@ -215,7 +207,7 @@ final class Observer {
     private Behavior<Command> reading(Task task, ObservationDraft draft, Probes probes) {
         progress.tell(Awaited.DISK);
         context.pipeToSelf(
-                environment.onDisk(() -> new DiskReader(environment).readAfterProbes(draft.group())),
+                ports.onDisk(() -> new DiskReader(ports).readAfterProbes(draft.group())),
                 (files, failure) -> failure == null ? new FilesRead(files) : new FilesFailed(failure));
         return Supervisor.escalating(Command.class)
                 .onMessage(FilesRead.class, read -> finish(task, draft, probes, read.files()))
@@ -224,12 +216,12 @@ final class Observer {
     }
 
     private Behavior<Command> finish(Task task, ObservationDraft draft, Probes probes, LocalFiles.Contents files) {
-        Instant now = environment.now();
+        Instant now = ports.now();
         PauseSighting sighting = task.pause().in(draft.group(), now);
-        Optional<Pause> pause = sighting.inEffect(now, environment.clock().toWallClock(now));
+        Optional<Pause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
         ObservationDraft.Finished finished =
                 draft.finish(now, files.with(task.request().examination()), pause);
-        task.request().replyTo().tell(new Found(finished.seen(), finished.memory(), probes.asked()));
+        task.request().replyTo().tell(new Found(finished.seen(), finished.history(), probes.asked()));
         return idle(task.id(), sighting);
     }
 
@@ -241,7 +233,7 @@ final class Observer {
     private ActorRef<PeerProber.Command> proberOf(Endpoint peer) {
         return probers.computeIfAbsent(peer, any -> {
             ActorRef<PeerProber.Command> prober =
-                    context.spawnAnonymous(sources.prober().apply(peer));
+                    context.spawnAnonymous(ports.sources().prober().apply(peer));
             context.watch(prober);
             return prober;
         });

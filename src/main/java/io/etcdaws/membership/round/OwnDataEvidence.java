@@ -30,14 +30,14 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
     }
 
     /** Empty if this node has no data, or must ask its peers first. */
-    Optional<Start> decideWithoutPeers(Optional<Node> self, Environment environment) {
+    Optional<Start> decideWithoutPeers(Optional<Node> self, RunPorts ports) {
         Optional<String> doubt =
                 OwnData.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
         Optional<OwnData.Known> known =
                 known(self, doubt).filter(it -> it.data().holdsData());
-        Optional<Start> start = known.flatMap(it -> decide(it, environment));
+        Optional<Start> start = known.flatMap(it -> decide(it, ports));
         // Periodic mode usually finds etcd running.
-        if (start.isEmpty() && !environment.isPeriodic()) {
+        if (start.isEmpty() && !ports.isPeriodic()) {
             known.flatMap(OwnData::whyPeersAreAsked)
                     .ifPresent(why -> log.info(
                             "this node needs AWS to ask its peers before etcd starts: {} (rule {})",
@@ -48,16 +48,16 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
     }
 
     /** Once AWS has failed, a doubt alone no longer keeps etcd down. Empty if the start is still not known to be safe. */
-    Optional<Start> decideAfter(RunResult failure, Optional<Node> self, Environment environment) {
-        Optional<Start> start = known(self, Optional.empty()).flatMap(it -> decide(it, environment));
+    Optional<Start> decideAfter(RunResult failure, Optional<Node> self, RunPorts ports) {
+        Optional<Start> start = known(self, Optional.empty()).flatMap(it -> decide(it, ports));
         if (start.isPresent()) {
             log.warn("this node cannot ask its peers: {}", failure.message());
         }
         return start;
     }
 
-    private Optional<Start> decide(OwnData.Known known, Environment environment) {
-        return OwnData.decideWithoutPeers(known, environment.policy())
+    private Optional<Start> decide(OwnData.Known known, RunPorts ports) {
+        return OwnData.decideWithoutPeers(known, ports.policy())
                 .map(decision -> new Start(decision, known.self(), this));
     }
 

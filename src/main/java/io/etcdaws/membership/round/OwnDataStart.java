@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 record OwnDataStart(
         ActorContext<Command> context,
         TimerScheduler<Command> timers,
-        Environment environment,
+        RunPorts ports,
         ActorRef<MetadataReader.Command> metadata,
         ActorRef<GroupScanner.Command> scanner,
         ActorRef<Awaited> progress,
@@ -48,19 +48,19 @@ record OwnDataStart(
     private record Expired() implements Command {}
 
     static Behavior<Command> create(
-            Environment environment,
+            RunPorts ports,
             ActorRef<MetadataReader.Command> metadata,
             ActorRef<GroupScanner.Command> scanner,
             ActorRef<Awaited> progress,
             ActorRef<Reconciler.Command> reconciler) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers ->
-                new OwnDataStart(context, timers, environment, metadata, scanner, progress, reconciler).inspecting()));
+                new OwnDataStart(context, timers, ports, metadata, scanner, progress, reconciler).inspecting()));
     }
 
     private Behavior<Command> inspecting() {
-        Instant endOfRun = environment.now().plus(environment.settings().timeout());
+        Instant endOfRun = ports.now().plus(ports.settings().timeout());
         context.pipeToSelf(
-                environment.onDisk(new DiskReader(environment)::inspect),
+                ports.onDisk(new DiskReader(ports)::inspect),
                 (files, failure) -> failure == null ? new DiskInspected(files) : new DiskFailed(failure));
         return Behaviors.receive(Command.class)
                 .onMessage(DiskInspected.class, disk -> onInspected(disk.files(), endOfRun))
@@ -76,9 +76,9 @@ record OwnDataStart(
     }
 
     private Behavior<Command> identifying(Contents files, Instant endOfRun) {
-        Duration longest = Duration.between(environment.now(), endOfRun).minus(RESERVE);
+        Duration longest = Duration.between(ports.now(), endOfRun).minus(RESERVE);
         Duration limit = waitsForTag(files) && longest.compareTo(LIMIT) > 0 ? longest : LIMIT;
-        Instant deadline = environment.now().plus(limit);
+        Instant deadline = ports.now().plus(limit);
         // Without an id from the hardware, late metadata leads to a round. That is safer than less time for the tag.
         timers.startSingleTimer(new Expired(), files.machine().isPresent() ? limit : LIMIT);
         progress.tell(Awaited.METADATA);
@@ -94,7 +94,7 @@ record OwnDataStart(
     }
 
     private Behavior<Command> scanning(Contents files, Node self, Instant deadline) {
-        timers.startSingleTimer(new Expired(), Duration.between(environment.now(), deadline));
+        timers.startSingleTimer(new Expired(), Duration.between(ports.now(), deadline));
         progress.tell(Awaited.AWS);
         var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
         scanner.tell(new GroupScanner.Scan(self, waitsForTag(files) ? Depth.TAG : Depth.BRIEF, replyTo));

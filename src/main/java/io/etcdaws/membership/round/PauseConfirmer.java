@@ -23,17 +23,17 @@ final class PauseConfirmer {
     private static final Logger log = LoggerFactory.getLogger(PauseConfirmer.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
-    private final Environment environment;
+    private final RunPorts ports;
     private final GroupActions group;
     private Optional<Pause> audited = Optional.empty();
 
-    PauseConfirmer(Environment environment, GroupActions group) {
-        this.environment = environment;
+    PauseConfirmer(RunPorts ports, GroupActions group) {
+        this.ports = ports;
         this.group = group;
     }
 
     void observed(Observation seen) {
-        if (!environment.isPeriodic() || environment.policy().role() == Policy.Role.PROXY) {
+        if (!ports.isPeriodic() || ports.policy().role() == Policy.Role.PROXY) {
             return;
         }
         if (!seen.pause().map(Pause::tag).equals(audited.map(Pause::tag))) {
@@ -83,6 +83,6 @@ final class PauseConfirmer {
     }
 
     private Instant wallClock() {
-        return environment.clock().toWallClock(environment.now());
+        return ports.clock().toWallClock(ports.now());
     }
 }

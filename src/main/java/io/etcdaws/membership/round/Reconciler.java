@@ -4,22 +4,24 @@ import io.etcdaws.membership.launch.LaunchExtender;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.round.Knowledge.Decided;
+import io.etcdaws.membership.observe.NoticeWatcher;
 import io.etcdaws.membership.round.LocalFiles.Contents;
 import io.etcdaws.membership.round.Outcome.Ending;
-import io.etcdaws.membership.round.Parts.Sources;
+import io.etcdaws.membership.round.ReconcilerState.Decided;
+import io.etcdaws.membership.round.RunPorts.Sources;
 import io.etcdaws.membership.rules.AwsOutage;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Recheck;
+import io.etcdaws.membership.rules.comparison.NewVotes;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.model.Condition;
-import io.etcdaws.model.Continuity.TagRefusal;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Notice;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,9 +42,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.event.Level;
 
 /**
- * Runs rounds: starting, then observing, acting and waiting in turn. Each state is a behavior, and passes its {@link Knowledge} on.
+ * Runs rounds: starting, then observing, acting and waiting in turn. Each state is a behavior, and passes its {@link ReconcilerState} on.
  *
  * <p>One-shot mode ends with the first final decision, or at its time limit. Periodic mode runs until it is told to finish.
  */
@@ -55,8 +59,6 @@ public final class Reconciler {
     record OwnDataRead(OwnDataEvidence evidence, Optional<Node> self) implements Command {}
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
-
-    record NoticesRead(Optional<Notice> notice) implements Command {}
 
     private record LockTried(Optional<Contents> filesIfLocked) implements Command {}
 
@@ -106,14 +108,16 @@ public final class Reconciler {
 
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
-    private final Environment environment;
+    private final RunPorts ports;
     private final CompletableFuture<RunResult> result;
     private final Narrator narrator;
     private final RoundReporter reporter;
     private final Pacing pacing;
     private final boolean hasBackup;
+    private final boolean hasHashes;
     private final ActorRef<TimeLimit.Command> timeLimit;
     private final ActorRef<MetadataReader.Command> metadata;
+    private final ActorRef<Identifier.Command> identifier;
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<Observer.Command> observer;
     private final ActorRef<HookKeeper.Command> hookKeeper;
@@ -123,32 +127,31 @@ public final class Reconciler {
     private Reconciler(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Parts parts,
+            RunPorts ports,
+            Actuators actuators,
             CompletableFuture<RunResult> result) {
         this.context = context;
         this.timers = timers;
-        this.environment = parts.environment();
+        this.ports = ports;
         this.result = result;
-        this.narrator = new Narrator(environment.settings().mode());
-        this.reporter = new RoundReporter(environment, narrator, parts.conditions(), parts.listener());
-        this.pacing = new Pacing(environment.settings(), parts.jitter(), environment.now());
-        this.hasBackup = parts.actuators().snapshots().isPresent();
-        Sources sources = parts.sources();
+        this.narrator = new Narrator(ports.settings().mode());
+        this.reporter = new RoundReporter(ports, narrator);
+        this.pacing = new Pacing(ports.settings(), ports.jitter(), ports.now());
+        this.hasBackup = actuators.snapshots().isPresent();
+        this.hasHashes = actuators.comparer().isPresent();
+        Sources sources = ports.sources();
         ActorRef<RunResult> atTimeout = context.messageAdapter(RunResult.class, TimedOut::new);
-        this.timeLimit = spawn(TimeLimit.create(environment, atTimeout), "time-limit");
+        this.timeLimit = spawn(TimeLimit.create(ports, atTimeout), "time-limit");
         this.metadata = spawn(sources.metadataReader(), "metadata-reader");
         this.scanner = spawn(sources.groupScanner(), "group-scanner");
-        this.observer = spawn(Observer.create(environment, sources, scanner, timeLimit.narrow()), "observer");
-        Workplace workplace = new Workplace(environment, parts.actuators(), context.getSelf(), timeLimit);
-        this.hookKeeper = spawn(HookKeeper.create(workplace, sources.noticeWatcher()), "hook-keeper");
+        this.observer = spawn(Observer.create(ports, scanner, timeLimit.narrow()), "observer");
+        this.hookKeeper = spawn(HookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
+        BiConsumer<Node, NoticeWatcher.Event> notices =
+                (self, event) -> hookKeeper.tell(new HookKeeper.NoticesRead(self, event));
+        this.identifier = spawn(Identifier.create(ports, metadata, notices, Level.INFO), "identifier");
         this.launchExtender = spawn(
-                LaunchExtender.create(
-                        environment.policy(),
-                        environment.clock(),
-                        scanner,
-                        parts.actuators().group()),
-                "launch-extender");
-        this.enactor = spawn(Enactor.create(workplace, hookKeeper, parts.listener()), "enactor");
+                LaunchExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()), "launch-extender");
+        this.enactor = spawn(Enactor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "enactor");
     }
 
     /**
@@ -157,12 +160,12 @@ public final class Reconciler {
      * @param seenEarlier the cluster that this process has seen before a reload, so that it forms no other one
      */
     public static Behavior<Command> create(
-            Parts parts, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
-        Behavior<Command> run = Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new Reconciler(context, timers, parts, result).start(seenEarlier)));
+            RunPorts ports, Actuators actuators, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
+        Behavior<Command> run = Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new Reconciler(context, timers, ports, actuators, result).start(seenEarlier)));
         return Supervisor.of(Command.class, run, bug -> {
             result.complete(bug);
-            parts.environment().files().unlock();
+            ports.files().unlock();
         });
     }
 
@@ -175,68 +178,55 @@ public final class Reconciler {
     // Starting: try this node's own data. Otherwise find out which instance this is, and whether it is terminating.
 
     private Behavior<Command> start(Optional<ClusterId> seenEarlier) {
-        Knowledge known = reporter.begin(Knowledge.atStart(seenEarlier));
-        if (environment.isPlan() || environment.policy().role() == Role.PROXY) {
+        ReconcilerState known = reporter.begin(ReconcilerState.atStart(seenEarlier));
+        if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
             return identify(known);
         }
-        spawn(
-                OwnDataStart.create(environment, metadata, scanner, timeLimit.narrow(), context.getSelf()),
-                "own-data-start");
+        spawn(OwnDataStart.create(ports, metadata, scanner, timeLimit.narrow(), context.getSelf()), "own-data-start");
         return starting(known);
     }
 
-    private Behavior<Command> starting(Knowledge known) {
+    private Behavior<Command> starting(ReconcilerState known) {
         return interruptible(known, this::starting)
                 .onMessage(OwnDataRead.class, read -> onOwnDataRead(known.with(read.evidence()), read))
                 .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
                 .onMessage(MetadataRead.class, read -> onMetadataRead(known, read.reply()))
-                .onMessage(NoticesRead.class, read -> nextRound(known.noticed(read.notice())))
                 .build();
     }
 
-    private Behavior<Command> onOwnDataRead(Knowledge known, OwnDataRead read) {
+    private Behavior<Command> onOwnDataRead(ReconcilerState known, OwnDataRead read) {
         read.evidence().group().map(HookKeeper.GroupSeen::new).ifPresent(hookKeeper::tell);
         return read.evidence()
-                .decideWithoutPeers(read.self(), environment)
+                .decideWithoutPeers(read.self(), ports)
                 .map(start -> startWithOwnData(known, start))
                 .orElseGet(() -> identify(known));
     }
 
-    private Behavior<Command> identify(Knowledge known) {
+    private Behavior<Command> identify(ReconcilerState known) {
         timeLimit.tell(Awaited.METADATA);
-        metadata.tell(new MetadataReader.Read(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        identifier.tell(new Identifier.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return starting(known);
     }
 
-    private Behavior<Command> onMetadataRead(Knowledge known, MetadataReader.Reply reply) {
+    private Behavior<Command> onMetadataRead(ReconcilerState known, MetadataReader.Reply reply) {
         return reply.fold(
-                identified -> onIdentified(known, identified.node()),
+                identified -> nextRound(known.identified(identified.node())),
                 failed -> startWithOwnDataOrFail(known, new RunResult(ExitCode.METADATA, failed.message())));
-    }
-
-    private Behavior<Command> onIdentified(Knowledge known, Node self) {
-        narrator.logIdentity(self);
-        if (environment.policy().role() == Role.PROXY) {
-            return nextRound(known.identified(self));
-        }
-        // The first round begins when the notices are read, because a terminating node must not join.
-        hookKeeper.tell(new HookKeeper.WatchNotices(self));
-        return starting(known.identified(self));
     }
 
     // Observing: take the lock, read the files, and ask the observer.
 
-    private Behavior<Command> nextRound(Knowledge known) {
+    private Behavior<Command> nextRound(ReconcilerState known) {
         return known.self().map(self -> lock(reporter.begin(known), self)).orElseGet(() -> identify(known));
     }
 
-    private Behavior<Command> lock(Knowledge known, Node self) {
+    private Behavior<Command> lock(ReconcilerState known, Node self) {
         timeLimit.tell(new TimeLimit.Doing("observing the group and its peers"));
         timeLimit.tell(Awaited.DISK);
         hookKeeper.tell(new HookKeeper.RoundBegan());
         Optional<Observation> last = known.last().map(Decided::seen);
         context.pipeToSelf(
-                environment.onDisk(() -> lockAndRead(last)),
+                ports.onDisk(() -> lockAndRead(last)),
                 (files, failure) -> failure == null ? new LockTried(files) : new FilesFailed(failure));
         return locking(known, self);
     }
@@ -244,28 +234,28 @@ public final class Reconciler {
     /** Runs on another thread. If the run has ended meanwhile, nobody else would release the lock. */
     private Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
         try {
-            return new DiskReader(environment).lockAndRead(last);
+            return new DiskReader(ports).lockAndRead(last);
         } finally {
             if (result.isDone()) {
-                environment.files().unlock();
+                ports.files().unlock();
             }
         }
     }
 
-    private Behavior<Command> locking(Knowledge known, Node self) {
+    private Behavior<Command> locking(ReconcilerState known, Node self) {
         return interruptible(known, next -> locking(next, self))
                 .onMessage(LockTried.class, tried -> onLockTried(known, self, tried.filesIfLocked()))
                 .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
                 .build();
     }
 
-    private Behavior<Command> onLockTried(Knowledge before, Node self, Optional<Contents> files) {
+    private Behavior<Command> onLockTried(ReconcilerState before, Node self, Optional<Contents> files) {
         if (files.isEmpty()) {
             timeLimit.tell(Awaited.LOCK);
             launchExtender.tell(new LaunchExtender.LockedOut(self));
             return goOn(before, Outcome.waitFor("another etcd-aws process on this machine"));
         }
-        Knowledge known = before.withFiles(files.get());
+        ReconcilerState known = before.withFiles(files.get());
         Basis basis = new Basis(self, files.get(), known.recheck(), Optional.empty());
         if (known.ownData().filter(OwnDataEvidence::lacksTag).isEmpty()) {
             return observe(known, basis);
@@ -277,7 +267,7 @@ public final class Reconciler {
         return observing(known, basis);
     }
 
-    private Behavior<Command> observe(Knowledge known, Basis basis) {
+    private Behavior<Command> observe(ReconcilerState known, Basis basis) {
         Optional<Group> lastGroup = basis.outage()
                 .flatMap(any -> known.last())
                 .map(last -> last.seen().group());
@@ -285,26 +275,26 @@ public final class Reconciler {
         Depth depth = known.round().followsConverged() ? Depth.LIGHT : Depth.FULL;
         Examination examination = basis.files().dataDirectory().examination();
         var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
-        Memory memory = known.memory().orStored(basis.files().placements());
+        GroupHistory history = known.history().orStored(basis.files().placements());
         observer.tell(new Observer.Observe(
-                basis.self(), memory, examination, depth, lastGroup, basis.recheck(), Set.of(), replyTo));
+                basis.self(), history, examination, depth, lastGroup, basis.recheck(), Set.of(), replyTo));
         return observing(known, basis);
     }
 
-    private Behavior<Command> observing(Knowledge known, Basis basis) {
+    private Behavior<Command> observing(ReconcilerState known, Basis basis) {
         return interruptible(known, next -> observing(next, basis))
                 .onMessage(TagRead.class, read -> onTagRead(known, basis, read.reply()))
                 .onMessage(Observed.class, observed -> onObserved(known, basis, observed.reply()))
                 .build();
     }
 
-    private Behavior<Command> onTagRead(Knowledge known, Basis basis, GroupScanner.ScanReply reply) {
+    private Behavior<Command> onTagRead(ReconcilerState known, Basis basis, GroupScanner.ScanReply reply) {
         return reply.fold(
                 scanned -> observe(known.withGroup(shared(scanned.group())), basis),
                 failed -> onAwsFailed(known, basis, failed.failure()));
     }
 
-    private Behavior<Command> onObserved(Knowledge known, Basis basis, Observer.Reply reply) {
+    private Behavior<Command> onObserved(ReconcilerState known, Basis basis, Observer.Reply reply) {
         return reply.fold(
                 found -> review(known, basis, found),
                 cause -> cause instanceof AwsFailure aws
@@ -318,13 +308,13 @@ public final class Reconciler {
         return group;
     }
 
-    private Behavior<Command> onAwsFailed(Knowledge before, Basis basis, AwsFailure failure) {
-        Instant now = environment.now();
-        Knowledge known = failure.isUnlisted() ? before.unlistedAt(now) : before;
+    private Behavior<Command> onAwsFailed(ReconcilerState before, Basis basis, AwsFailure failure) {
+        Instant now = ports.now();
+        ReconcilerState known = failure.isUnlisted() ? before.unlistedAt(now) : before;
         Optional<Instant> unlistedSince = known.unlistedSince().filter(any -> failure.isUnlisted());
-        var outage = new AwsOutage(known.notice(), known.last().isPresent(), unlistedSince, environment.isPeriodic());
-        AwsOutage.Next next = outage.next(now, environment.policy());
-        next.explain(environment.policy()).ifPresent(why -> narrator.logObstacle(failure.getMessage() + why, now));
+        var outage = new AwsOutage(known.notice(), known.last().isPresent(), unlistedSince, ports.isPeriodic());
+        AwsOutage.Next next = outage.next(now, ports.policy());
+        next.explain(ports.policy()).ifPresent(why -> narrator.logObstacle(failure.getMessage() + why, now));
         return switch (next) {
             case USE_LAST_ANSWER -> observe(known, basis.during(failure));
             case ASK_AGAIN -> goOn(known, Outcome.waitFor("the group to list this instance"));
@@ -333,12 +323,12 @@ public final class Reconciler {
     }
 
     /** The hook keeper adds the latest notice, so that a node that was told to terminate meanwhile does not join. */
-    private Behavior<Command> review(Knowledge known, Basis basis, Observer.Found found) {
+    private Behavior<Command> review(ReconcilerState known, Basis basis, Observer.Found found) {
         hookKeeper.tell(new HookKeeper.Review(found.seen()));
         return reviewing(known, basis, found);
     }
 
-    private Behavior<Command> reviewing(Knowledge known, Basis basis, Observer.Found found) {
+    private Behavior<Command> reviewing(ReconcilerState known, Basis basis, Observer.Found found) {
         return interruptible(known, next -> reviewing(next, basis, found))
                 .onMessage(Reviewed.class, reviewed -> decide(known, basis, found, known.addTo(reviewed.seen())))
                 .build();
@@ -346,40 +336,42 @@ public final class Reconciler {
 
     // Acting: decide, and let the enactor carry the decision out.
 
-    private Behavior<Command> decide(Knowledge before, Basis basis, Observer.Found found, Observation seen) {
+    private Behavior<Command> decide(ReconcilerState before, Basis basis, Observer.Found found, Observation seen) {
         if (basis.outage().isPresent() && !AwsOutage.isBridged(before.notice())) {
             return fail(before, RunResult.of(basis.outage().get()));
         }
         enactor.tell(new Enactor.Observed(seen));
-        Decision decision = Decider.decide(seen, environment.policy());
+        Decision due = Decider.decide(seen, ports.policy());
+        // A plan cannot compare the members, so it shows the change that follows if they agree.
+        Decision decision = ports.isPlan() ? due : NewVotes.compareFirst(due, seen, hasHashes);
         if (!basis.recheck().allows(decision, seen)) {
             return observe(before, basis.withFullProbes());
         }
         List<Condition> conditions = reporter.observed(seen, basis.files());
-        Knowledge known = before.decided(seen, decision, conditions, found.memory());
+        ReconcilerState known = before.decided(seen, decision, conditions, found.history());
         timeLimit.tell(new TimeLimit.Decided(decision));
         hookKeeper.tell(new HookKeeper.Decided(seen.group(), decision));
-        if (environment.isPlan()) {
+        if (ports.isPlan()) {
             // A plan only waits for time to pass, so that it can show what happens then.
             boolean early = decision instanceof Wait wait && wait.until() == Until.TIME_PASSES;
             return early ? goOn(known, Outcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
         }
         reporter.decided(decision);
-        new DataActions(environment).storeIfChanged(found.memory().placements(), basis.files());
+        new DataActions(ports).storeIfChanged(found.history().placements(), basis.files());
         launchExtender.tell(new LaunchExtender.Observed(seen));
         enactor.tell(new Enactor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
         return acting(known);
     }
 
     /** Without AWS, etcd can still start with its own data. */
-    private Behavior<Command> startWithOwnDataOrFail(Knowledge known, RunResult failure) {
+    private Behavior<Command> startWithOwnDataOrFail(ReconcilerState known, RunResult failure) {
         return known.ownData()
-                .flatMap(evidence -> evidence.decideAfter(failure, known.self(), environment))
+                .flatMap(evidence -> evidence.decideAfter(failure, known.self(), ports))
                 .map(start -> startWithOwnData(known, start))
                 .orElseGet(() -> fail(known, failure));
     }
 
-    private Behavior<Command> startWithOwnData(Knowledge known, OwnDataEvidence.Start start) {
+    private Behavior<Command> startWithOwnData(ReconcilerState known, OwnDataEvidence.Start start) {
         reporter.decided(start);
         timeLimit.tell(new TimeLimit.Decided(start.decision()));
         enactor.tell(new Enactor.StartWithOwnData(start, replyToAction()));
@@ -390,7 +382,7 @@ public final class Reconciler {
         return context.messageAdapter(Outcome.class, Acted::new);
     }
 
-    private Behavior<Command> acting(Knowledge known) {
+    private Behavior<Command> acting(ReconcilerState known) {
         return anyState(known, this::acting)
                 .onMessage(Acted.class, acted -> acted.outcome().fold(it -> goOn(known, it), it -> fail(known, it)))
                 .onMessage(Finish.class, finish -> acting(known.finishing()))
@@ -399,33 +391,33 @@ public final class Reconciler {
 
     // Waiting: end the round, and pause until the next one.
 
-    private Behavior<Command> goOn(Knowledge known, Outcome.GoOn outcome) {
-        outcome.obstacle().ifPresent(why -> narrator.logObstacle(why, environment.now()));
+    private Behavior<Command> goOn(ReconcilerState known, Outcome.GoOn outcome) {
+        outcome.obstacle().ifPresent(why -> narrator.logObstacle(why, ports.now()));
         if (outcome.ending().isWait()) {
             timeLimit.tell(new TimeLimit.Doing(outcome.result()));
         }
-        Knowledge after = known.after(outcome.ending());
+        ReconcilerState after = known.after(outcome.ending());
         return endRound(after, outcome, pauseAfter(outcome.ending(), after));
     }
 
-    private Duration pauseAfter(Ending ending, Knowledge known) {
-        Duration pause = known.untilHeartbeatAtMost(pacing.after(ending, known.settled(), environment.now()));
+    private Duration pauseAfter(Ending ending, ReconcilerState known) {
+        Duration pause = known.untilHeartbeatAtMost(pacing.after(ending, known.settled(), ports.now()));
         return hasBackup && known.last().isEmpty() ? Pacing.shorter(pause, Pacing.UNTIL_BACKUP_BEGINS) : pause;
     }
 
     /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */
-    private Behavior<Command> fail(Knowledge known, RunResult failure) {
-        if (!environment.isPeriodic()) {
+    private Behavior<Command> fail(ReconcilerState known, RunResult failure) {
+        if (!ports.isPeriodic()) {
             return end(known, failure);
         }
         Duration pause = pauseAfter(Ending.FAILED, known);
-        narrator.logFailure(failure.message(), pause, environment.now());
+        narrator.logFailure(failure.message(), pause, ports.now());
         return endRound(known.after(Ending.FAILED), Outcome.goOn(Ending.FAILED, failure.message()), pause);
     }
 
-    private Behavior<Command> endRound(Knowledge known, Outcome.GoOn outcome, Duration usualPause) {
+    private Behavior<Command> endRound(ReconcilerState known, Outcome.GoOn outcome, Duration usualPause) {
         Duration pause = known.round().urgent() ? Duration.ZERO : usualPause;
-        environment.files().unlock();
+        ports.files().unlock();
         reporter.ended(known, outcome, pause);
         if (known.round().finishing()) {
             return draining(known);
@@ -437,7 +429,7 @@ public final class Reconciler {
         return waiting(known);
     }
 
-    private Behavior<Command> waiting(Knowledge known) {
+    private Behavior<Command> waiting(ReconcilerState known) {
         if (known.round().urgent()) {
             timers.startSingleTimer(new RoundDue(), Duration.ZERO);
         }
@@ -448,7 +440,7 @@ public final class Reconciler {
 
     // The end of the run.
 
-    private Behavior<Command> draining(Knowledge known) {
+    private Behavior<Command> draining(ReconcilerState known) {
         timers.cancelAll();
         enactor.tell(new Enactor.Drain());
         return Supervisor.escalating(Command.class)
@@ -457,21 +449,22 @@ public final class Reconciler {
                 .build();
     }
 
-    private Behavior<Command> onTimedOut(Knowledge known, RunResult timeout) {
-        Optional<Decision> planned = known.last().map(Decided::decision).filter(any -> environment.isPlan());
+    private Behavior<Command> onTimedOut(ReconcilerState known, RunResult timeout) {
+        Optional<Decision> planned = known.last().map(Decided::decision).filter(any -> ports.isPlan());
         return end(known, planned.map(RunResult::planned).orElse(timeout));
     }
 
-    private Behavior<Command> end(Knowledge known, RunResult end) {
+    private Behavior<Command> end(ReconcilerState known, RunResult end) {
         result.complete(end.with(known.last().map(Decided::seen), known.last().map(Decided::decision)));
-        environment.files().unlock();
+        ports.files().unlock();
         return Behaviors.stopped();
     }
 
     // What all states have in common.
 
-    /** The handlers that every state of a run has. After news, {@code stay} enters the same state with the new knowledge. */
-    private BehaviorBuilder<Command> anyState(Knowledge known, Function<Knowledge, Behavior<Command>> stay) {
+    /** The handlers that every state of a run has. After news, {@code stay} enters the same state with that news. */
+    private BehaviorBuilder<Command> anyState(
+            ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
         return Supervisor.escalating(Command.class)
                 .onMessage(LateGroup.class, late -> stay.apply(known.withLateGroup(shared(late.group()))))
                 .onMessage(NoticeChanged.class, changed -> stay.apply(known.noticed(changed.notice())))
@@ -482,7 +475,8 @@ public final class Reconciler {
     }
 
     /** The handlers of each state but {@code acting}, which is the only one that a request to finish waits for. */
-    private BehaviorBuilder<Command> interruptible(Knowledge known, Function<Knowledge, Behavior<Command>> stay) {
+    private BehaviorBuilder<Command> interruptible(
+            ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
         return anyState(known, stay).onMessage(Finish.class, finish -> draining(known));
     }
 }

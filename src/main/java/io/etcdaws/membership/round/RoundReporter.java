@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.Knowledge.Decided;
+import io.etcdaws.membership.round.ReconcilerState.Decided;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Condition;
@@ -14,64 +14,61 @@ import java.util.Optional;
 
 /** Tells the log, the open conditions and the {@link RoundListener} about each round. */
 final class RoundReporter {
-    private final Environment environment;
+    private final RunPorts ports;
     private final Narrator narrator;
-    private final OpenConditions conditions;
-    private final RoundListener listener;
+
     private final Instant endOfRun;
 
-    RoundReporter(Environment environment, Narrator narrator, OpenConditions conditions, RoundListener listener) {
-        this.environment = environment;
+    RoundReporter(RunPorts ports, Narrator narrator) {
+        this.ports = ports;
         this.narrator = narrator;
-        this.conditions = conditions;
-        this.listener = listener;
-        this.endOfRun = environment.now().plus(environment.settings().timeout());
+        this.endOfRun = ports.now().plus(ports.settings().timeout());
     }
 
     /** Begins the next round. */
-    Knowledge begin(Knowledge known) {
-        Instant now = environment.now();
-        listener.began(now);
+    ReconcilerState begin(ReconcilerState known) {
+        Instant now = ports.now();
+        ports.listener().began(now);
         return known.inNextRound(now);
     }
 
     /** Returns the conditions that need attention, including those of this node's files. */
     List<Condition> observed(Observation seen, LocalFiles.Contents files) {
         narrator.logObservation(seen);
-        List<Condition> found = new ArrayList<>(Conditions.of(seen, environment.policy()));
+        List<Condition> found = new ArrayList<>(Conditions.of(seen, ports.policy()));
         files.expiring().ifPresent(found::add);
-        conditions.set(OpenConditions.OF_ROUNDS, found);
+        ports.conditions().set(OpenConditions.OF_ROUNDS, found);
         return List.copyOf(found);
     }
 
     void decided(Decision decision) {
-        Duration left = Duration.between(environment.now(), endOfRun);
-        narrator.logDecision(
-                decision, environment.now(), environment.isPeriodic() ? Optional.empty() : Optional.of(left));
+        Duration left = Duration.between(ports.now(), endOfRun);
+        narrator.logDecision(decision, ports.now(), ports.isPeriodic() ? Optional.empty() : Optional.of(left));
     }
 
     void decided(OwnDataEvidence.Start start) {
         if (start.evidence().group().isEmpty()) {
             narrator.logObstacle(
-                    "AWS has not described the group, so this node decides from its own files", environment.now());
+                    "AWS has not described the group, so this node decides from its own files", ports.now());
         }
-        narrator.logDecision(start.decision(), environment.now(), Optional.empty());
+        narrator.logDecision(start.decision(), ports.now(), Optional.empty());
     }
 
-    void ended(Knowledge known, Outcome.GoOn outcome, Duration pause) {
-        Knowledge.Progress round = known.round();
+    void ended(ReconcilerState known, Outcome.GoOn outcome, Duration pause) {
+        ReconcilerState.Progress round = known.round();
         Optional<Decided> own = known.last().filter(last -> last.round() == round.number());
-        listener.ended(new Round(
-                round.number(),
-                round.startedAt(),
-                Duration.between(round.startedAt(), environment.now()),
-                own.map(Decided::seen),
-                own.map(Decided::decision),
-                known.last().map(Decided::conditions).orElse(List.of()),
-                outcome.result(),
-                outcome.ending() == Outcome.Ending.FAILED,
-                known.settled(),
-                outcome.ending() == Outcome.Ending.CONVERGED,
-                pause));
+        ports.listener()
+                .ended(new Round(
+                        round.number(),
+                        round.startedAt(),
+                        Duration.between(round.startedAt(), ports.now()),
+                        own.map(Decided::seen),
+                        own.map(Decided::decision),
+                        known.last().map(Decided::conditions).orElse(List.of()),
+                        outcome.result(),
+                        outcome.ending() == Outcome.Ending.FAILED,
+                        known.settled(),
+                        outcome.ending() == Outcome.Ending.CONVERGED,
+                        pause));
     }
 }

@@ -26,9 +26,9 @@ final class TimeLimit {
     }
 
     /** Periodic mode has no time limit. */
-    static Behavior<Command> create(Environment environment, ActorRef<RunResult> atTimeout) {
-        Duration timeout = environment.settings().timeout();
-        return environment.isPeriodic()
+    static Behavior<Command> create(RunPorts ports, ActorRef<RunResult> atTimeout) {
+        Duration timeout = ports.settings().timeout();
+        return ports.isPeriodic()
                 ? Behaviors.ignore()
                 : Behaviors.withTimers(timers -> {
                     timers.startSingleTimer(new Expired(), timeout);

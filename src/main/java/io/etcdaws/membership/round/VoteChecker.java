@@ -7,6 +7,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.platform.os.Threads;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -14,7 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Compares the members when {@link NewVotes} asks for it. That can take a minute, so the rounds go on meanwhile. */
-record VoteChecker(ActorContext<VoteChecker.Command> context, Workplace workplace) {
+record VoteChecker(
+        ActorContext<VoteChecker.Command> context,
+        RunPorts ports,
+        Actuators actuators,
+        ActorRef<Reconciler.Command> reconciler) {
     private static final Logger log = LoggerFactory.getLogger(VoteChecker.class);
 
     sealed interface Command {}
@@ -29,8 +34,8 @@ record VoteChecker(ActorContext<VoteChecker.Command> context, Workplace workplac
 
     private record Failed(Throwable failure) implements Command {}
 
-    static Behavior<Command> create(Workplace workplace) {
-        return Behaviors.setup(context -> new VoteChecker(context, workplace).idle(VoteCheck.NONE));
+    static Behavior<Command> create(RunPorts ports, Actuators actuators, ActorRef<Reconciler.Command> reconciler) {
+        return Behaviors.setup(context -> new VoteChecker(context, ports, actuators, reconciler).idle(VoteCheck.NONE));
     }
 
     private Behavior<Command> idle(VoteCheck last) {
@@ -46,8 +51,8 @@ record VoteChecker(ActorContext<VoteChecker.Command> context, Workplace workplac
 
     /** Drops a request from a round that did not know the last result yet. Its comparison would forget the disputes of that result. */
     private Behavior<Command> compare(Compare request, VoteCheck last) {
-        var comparer = workplace.actuators().comparer();
-        if (comparer.isEmpty() || !request.seen().continuity().voteCheck().equals(last)) {
+        var comparer = actuators.comparer();
+        if (comparer.isEmpty() || !request.seen().process().voteCheck().equals(last)) {
             return Behaviors.same();
         }
         context.pipeToSelf(
@@ -68,7 +73,7 @@ record VoteChecker(ActorContext<VoteChecker.Command> context, Workplace workplac
     }
 
     private Behavior<Command> onCompared(Compare request, Comparison comparison, VoteCheck last) {
-        VoteCheck check = NewVotes.after(comparison, request.view(), request.seen(), workplace.now());
+        VoteCheck check = NewVotes.after(comparison, request.view(), request.seen(), ports.now());
         String evidence = String.join("; ", comparison.evidence());
         if (comparison.showsDifference() && !check.disputed().equals(last.disputed())) {
             log.warn(
@@ -78,7 +83,7 @@ record VoteChecker(ActorContext<VoteChecker.Command> context, Workplace workplac
         } else if (!NewVotes.isDecidedBy(comparison)) {
             log.info("cannot compare the data before a new vote: {} (rule {})", evidence, Rule.COMPARE_DATA);
         }
-        workplace.reconciler().tell(new Reconciler.VotesChecked(check));
+        reconciler.tell(new Reconciler.VotesChecked(check));
         return idle(check);
     }
 }

@@ -353,7 +353,7 @@ public final class Conditions {
     private void checkTagRefused() {
         boolean tagged = group.clusterTag().filter(tag -> !tag.forming()).isPresent();
         observation
-                .continuity()
+                .process()
                 .tagRefusal()
                 .filter(refusal -> !tagged || observation.tagRefusal().isPresent())
                 .ifPresent(refusal -> add(

@@ -213,7 +213,7 @@ public final class Decider {
     /** Periodic mode only prepares a start of etcd before it has settled, and where one-shot mode does not. */
     private boolean leavesItToNextStart() {
         return policy.periodic().isPresent()
-                && (observation.continuity().settled()
+                && (observation.process().settled()
                         || observation.dataDirectory().examination().startedByOnce());
     }
 
@@ -254,8 +254,7 @@ public final class Decider {
     }
 
     private Decision decideForSeveralClusters() {
-        boolean starts =
-                policy.role() == Role.MEMBER && !observation.continuity().settled();
+        boolean starts = policy.role() == Role.MEMBER && !observation.process().settled();
         if (starts && observation.dataDirectory().holdsData()) {
             return startWithOwnData("the group has members of more than one cluster");
         }

@@ -129,7 +129,7 @@ public record Forming(Observation observation, Policy policy) {
                 .filter(it -> !policy.givesUp(it.cluster()))
                 .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
         return tagged.or(() -> observation
-                .continuity()
+                .process()
                 .clusterSeen()
                 .filter(id -> !policy.givesUp(id.toString())
                         && !tag.filter(it -> it.replaces(id)).isPresent())
@@ -203,8 +203,8 @@ public record Forming(Observation observation, Policy policy) {
 
     /** Starts etcd if the node may have data that is not visible. */
     private Optional<Decision> startIfDataMayBeHidden() {
-        boolean hadCluster = bindingTag().isPresent()
-                || observation.continuity().clusterSeen().isPresent();
+        boolean hadCluster =
+                bindingTag().isPresent() || observation.process().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(Transition.TERMINATING);
         boolean mayHaveData =

@@ -209,7 +209,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
     }
 
     private boolean mayCopyDisputedData() {
-        return !observation.continuity().voteCheck().disputedIn(view).isEmpty();
+        return !observation.process().voteCheck().disputedIn(view).isEmpty();
     }
 
     private Decision refuseWithoutLearners() {

@@ -30,7 +30,7 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
 
     /** Whether its data may be a copy of wrong data, and the quorum can do without its vote. */
     static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
-        Set<MemberId> disputed = observation.continuity().voteCheck().disputedIn(view);
+        Set<MemberId> disputed = observation.process().voteCheck().disputedIn(view);
         return disputed.contains(learner.id())
                 && (!observation.isQuorumLeaving(view) || isAgreeingQuorumHeld(disputed, view, observation));
     }
@@ -61,7 +61,7 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
     }
 
     private boolean isStuck(Member learner) {
-        Instant idleSince = observation.continuity().learnersIdleSince().get(learner.id());
+        Instant idleSince = observation.process().learnersIdleSince().get(learner.id());
         return !view.hasCaughtUp(learner) && idleSince != null && observation.hasPassed(timeoutOf(learner), idleSince);
     }
 

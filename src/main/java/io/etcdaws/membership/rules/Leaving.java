@@ -98,7 +98,7 @@ public final class Leaving {
      */
     static Optional<Decision> waitIfSpare(ClusterView view, Observation observation) {
         return observation
-                .continuity()
+                .process()
                 .notice()
                 .filter(notice -> isSpare(Optional.empty(), view, observation))
                 .map(notice -> Wait.forOthers(
@@ -106,7 +106,7 @@ public final class Leaving {
     }
 
     private static Optional<Leaving> ifNoticed(Observation observation, Policy policy) {
-        Optional<Notice> notice = observation.continuity().notice();
+        Optional<Notice> notice = observation.process().notice();
         return policy.periodic().flatMap(periodic -> notice.map(it -> new Leaving(it, observation, policy, periodic)));
     }
 
@@ -164,7 +164,7 @@ public final class Leaving {
     /** Members stay, because removing them one by one would leave a single copy of the data. */
     private Decision shutDown(FoundClusters found) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
-        LastSnapshot snapshot = observation.continuity().lastSnapshot();
+        LastSnapshot snapshot = observation.process().lastSnapshot();
         Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN, observation);
         String stay = "; members and data stay as they are";
         if (!snapshot.possible()) {
@@ -255,7 +255,7 @@ public final class Leaving {
             return Optional.of("no hook can delay that");
         }
         Duration limit = periodic.replaceTimeout();
-        return observation.hasPassed(limit, observation.continuity().noticedAt())
+        return observation.hasPassed(limit, observation.process().noticedAt())
                 ? Optional.of("no replacement has become a voter within " + Describe.duration(limit))
                 : Optional.empty();
     }
@@ -271,7 +271,7 @@ public final class Leaving {
         }
         // Only once: otherwise at-risk nodes would keep swapping leadership.
         return chooseNextLeader(own.get(), view, observation::expects)
-                .filter(next -> !observation.continuity().transferred())
+                .filter(next -> !observation.process().transferred())
                 .map(next -> new TransferLeadership(
                         next, view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }

@@ -56,12 +56,12 @@ record LeavingData(Observation observation, Policy policy) {
     boolean needsLastSnapshot(FoundClusters found) {
         if (LastSnapshot.canBeSaved(observation)
                 || (LastSnapshot.endsEtcd(observation)
-                        && observation.continuity().lastSnapshot().stopsEtcd())) {
+                        && observation.process().lastSnapshot().stopsEtcd())) {
             return true;
         }
         // After a reboot in a group without a tag, only etcd can tell that its data has never served.
         boolean mayHaveServed = observation.tag().filter(tag -> !tag.forming()).isPresent()
-                || observation.continuity().clusterSeen().isPresent()
+                || observation.process().clusterSeen().isPresent()
                 || (observation.dataDirectory().holdsData() && !(observation.ownEtcd() instanceof PeerState.Forming));
         boolean replaced =
                 observation.dataDirectory().cluster().filter(this::wasReplaced).isPresent();
@@ -78,6 +78,6 @@ record LeavingData(Observation observation, Policy policy) {
     }
 
     boolean mustStartData() {
-        return mayHoldData() && !observation.continuity().settled() && mayStartData();
+        return mayHoldData() && !observation.process().settled() && mayStartData();
     }
 }

@@ -47,7 +47,7 @@ final class PeriodicRules {
     /** Empty unless periodic mode has settled and this node's member is healthy. */
     static Optional<PeriodicRules> of(Member own, ClusterView view, Observation observation, Policy policy) {
         return policy.periodic()
-                .filter(periodic -> observation.continuity().settled() && view.healthy(own))
+                .filter(periodic -> observation.process().settled() && view.healthy(own))
                 .map(periodic -> new PeriodicRules(own, view, observation, policy, periodic));
     }
 
@@ -66,7 +66,7 @@ final class PeriodicRules {
 
     /** Two nodes may write the same tag. */
     private Optional<Decision> writeFirstTag(ClusterTag tag, String why) {
-        return turn.hasCome(observation.continuity().untaggedSince())
+        return turn.hasCome(observation.process().untaggedSince())
                 ? Optional.of(writeTag(tag, "the cluster has quorum, and " + why))
                 : Optional.empty();
     }

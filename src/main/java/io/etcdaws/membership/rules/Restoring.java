@@ -206,7 +206,7 @@ public final class Restoring {
         if (!restore.fenced().contains(self)) {
             return Optional.of(write(tag.withFenced(self, observation.group()), reason, observation));
         }
-        if (observation.continuity().notice().filter(Notice::isCertain).isPresent()) {
+        if (observation.process().notice().filter(Notice::isCertain).isPresent()) {
             return Optional.empty(); // It has nothing left to do here.
         }
         String restored = "cluster " + tag.cluster() + " to serve";

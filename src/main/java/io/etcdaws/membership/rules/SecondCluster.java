@@ -50,7 +50,7 @@ public final class SecondCluster {
     private SecondCluster(Identity own, Observation observation) {
         this.own = own;
         this.observation = observation;
-        this.configFile = observation.continuity().configFile();
+        this.configFile = observation.process().configFile();
     }
 
     /**
@@ -78,7 +78,7 @@ public final class SecondCluster {
         return of(observation, policy)
                 .flatMap(SecondCluster::find)
                 .or(() -> observation
-                        .continuity()
+                        .process()
                         .configFile()
                         .filter(file -> file.source() == Source.UNIT)
                         .map(file -> new Condition(
@@ -157,7 +157,7 @@ public final class SecondCluster {
             return new Decision.StopEtcd(reason);
         }
         // After a refusal the rounds slow down, and would notice a new start later.
-        return observation.continuity().settled()
+        return observation.process().settled()
                 ? Decision.Wait.untilSafe("an operator to decide about this node's data", found.fix(), reason)
                 : new Decision.Refuse(found.fix(), reason);
     }

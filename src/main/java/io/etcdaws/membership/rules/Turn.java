@@ -6,10 +6,10 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Periodic;
+import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Member;
@@ -49,7 +49,7 @@ record Turn(Member own, ClusterView view, Observation observation, Periodic peri
     }
 
     private boolean isOwn(MembershipChange change) {
-        Optional<Overdue> overdue = observation.continuity().overdue();
+        Optional<Overdue> overdue = observation.process().overdue();
         return hasCome(overdue.filter(it -> it.change().equals(change)).map(Overdue::since));
     }
 

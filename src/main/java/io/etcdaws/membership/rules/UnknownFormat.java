@@ -42,7 +42,7 @@ public final class UnknownFormat {
 
     /** A member that returns to its serving cluster relies on nothing in the tag, and the quorum may need it soon. */
     private static boolean restartsAsMember(FoundClusters found, Observation observation) {
-        return !observation.continuity().settled()
+        return !observation.process().settled()
                 && !observation.dataDirectory().isEmpty()
                 && found.withQuorum()
                         .flatMap(view -> Self.in(view, observation))

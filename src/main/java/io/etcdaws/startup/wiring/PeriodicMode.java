@@ -259,9 +259,8 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         outcome.completeExceptionally(new IllegalStateException("the reconciler stopped unexpectedly"));
         boolean asTold = !outcome.isCompletedExceptionally() && outcome.join().exitCode() == ExitCode.DONE;
         if (!stopping && asTold) {
-            clusterSeen = clusterSeen.or(() -> outcome.join()
-                    .observation()
-                    .flatMap(last -> last.continuity().clusterSeen()));
+            clusterSeen = clusterSeen.or(() ->
+                    outcome.join().observation().flatMap(last -> last.process().clusterSeen()));
             run = startReconciler();
             return this;
         }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 
 /** One actor of a run. The test plays the reconciler, the time limit, and the actor that has asked. */
@@ -13,10 +12,6 @@ abstract class ActorFixture extends ReconcilerFixture {
     final TestProbe<Reconciler.Command> reconciler = OneThread.KIT.createTestProbe();
     final TestProbe<TimeLimit.Command> progress = OneThread.KIT.createTestProbe();
     final TestProbe<Outcome> outcome = OneThread.KIT.createTestProbe();
-
-    Workplace workplace(Mode mode) {
-        return new Workplace(environment(mode), actuators(), reconciler.ref(), progress.ref());
-    }
 
     void expectOutcome(Outcome.Ending ending) {
         assertEquals(ending, outcome.expectMessageClass(Outcome.GoOn.class).ending());

@@ -34,7 +34,8 @@ class EnactorTest extends ActorFixture {
     private final TestProbe<HookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
 
     private ActorRef<Enactor.Command> enact(Mode mode, Decision decision) {
-        ActorRef<Enactor.Command> enactor = spawn(Enactor.create(workplace(mode), hookKeeper.ref(), listener));
+        ActorRef<Enactor.Command> enactor =
+                spawn(Enactor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
         enactor.tell(new Enactor.Enact(decision, SEEN, Map.of(), files.inspect(), outcome.ref()));
         return enactor;
     }

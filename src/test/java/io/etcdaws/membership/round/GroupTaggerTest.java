@@ -5,8 +5,8 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -21,7 +21,8 @@ class GroupTaggerTest extends ActorFixture {
     private CompletableFuture<String> tag(Mode mode) {
         var decision = new Decision.WriteTag(ClusterTag.parse("c1"), Rule.TAG_GROUP.because("a reason"));
         Observation seen = Scene.running("a", "a leader").observation();
-        spawn(GroupTagger.create(workplace(mode))).tell(new GroupTagger.Tag(decision, seen, outcome.ref()));
+        spawn(GroupTagger.create(ports(mode), groupActions, reconciler.ref(), progress.ref()))
+                .tell(new GroupTagger.Tag(decision, seen, outcome.ref()));
         return groupActions.asked("record c1");
     }
 
@@ -35,7 +36,7 @@ class GroupTaggerTest extends ActorFixture {
     @Test
     void aRefusalIsReportedAndFailsNoRound() {
         tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsFailure.Kind.DENIED, "not allowed"));
-        var refusal = new Continuity.TagRefusal("not allowed", clock.instant());
+        var refusal = new ProcessFacts.TagRefusal("not allowed", clock.instant());
         reconciler.expectMessage(new Reconciler.TagAnswered(Optional.of(refusal)));
         expectOutcome(Ending.GROUP_CALLED);
     }

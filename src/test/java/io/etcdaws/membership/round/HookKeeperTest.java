@@ -9,13 +9,12 @@ import io.etcdaws.membership.observe.NoticeWatcher;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Continuity;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the hook keeper does without any round, and what it adds to an observation. */
@@ -23,23 +22,17 @@ class HookKeeperTest extends ActorFixture {
     private static final Optional<Notice> TERMINATING = Optional.of(new Notice(Notice.Kind.TERMINATING, "a notice"));
 
     private final ActorRef<HookKeeper.Command> keeper =
-            spawn(HookKeeper.create(workplace(Mode.PERIODIC), sources().noticeWatcher()));
-
-    @BeforeEach
-    void watches() {
-        keeper.tell(new HookKeeper.WatchNotices(SELF));
-        reconciler.expectMessage(new Reconciler.NoticesRead(Optional.empty()));
-    }
+            spawn(HookKeeper.create(ports(Mode.PERIODIC), actuators(), reconciler.ref(), progress.ref()));
 
     private void noticed(Optional<Notice> notice) {
-        notices.tell(new NoticeWatcher.Noticed(notice));
+        keeper.tell(new HookKeeper.NoticesRead(SELF, new NoticeWatcher.Noticed(notice)));
         reconciler.expectMessage(new Reconciler.NoticeChanged(notice));
     }
 
-    private Continuity reviewed() {
+    private ProcessFacts reviewed() {
         keeper.tell(new HookKeeper.Review(
                 Scene.running("a", "a leader, Terminating:Wait").observation()));
-        return reconciler.expectMessageClass(Reconciler.Reviewed.class).seen().continuity();
+        return reconciler.expectMessageClass(Reconciler.Reviewed.class).seen().process();
     }
 
     @Test
@@ -65,7 +58,7 @@ class HookKeeperTest extends ActorFixture {
     @Test
     void keepsTheLastNoticeWhileTheMetadataCannotBeRead() {
         noticed(TERMINATING);
-        notices.tell(new NoticeWatcher.NoticesUnknown("no token"));
+        keeper.tell(new HookKeeper.NoticesRead(SELF, new NoticeWatcher.NoticesUnknown("no token")));
         assertEquals(TERMINATING, reviewed().notice());
     }
 

@@ -11,7 +11,6 @@ import io.etcdaws.model.aws.Notice;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
-import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how a command observes. */
 class InquirerTest extends ActorFixture {
     private final TestProbe<Observation> answers = OneThread.KIT.createTestProbe();
-    private final ActorRef<Inquirer.Command> inquirer =
-            spawn(Inquirer.create(environment(Mode.PLAN), sources(), OpenConditions.unlogged(), result()));
+    private final ActorRef<Inquirer.Command> inquirer = spawn(Inquirer.create(ports(Mode.PLAN), result()));
 
     private void look() {
         inquirer.tell(new Inquirer.Look(Set.of(), answers.ref()));
@@ -56,7 +54,7 @@ class InquirerTest extends ActorFixture {
         Optional<Notice> notice = Optional.of(new Notice(Notice.Kind.TERMINATING, "a notice"));
         notices.tell(new NoticeWatcher.Noticed(notice));
         scanned(alone());
-        assertEquals(notice, answers.receiveMessage().continuity().notice());
+        assertEquals(notice, answers.receiveMessage().process().notice());
     }
 
     @Test

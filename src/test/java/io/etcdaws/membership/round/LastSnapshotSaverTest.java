@@ -26,7 +26,7 @@ class LastSnapshotSaverTest extends ActorFixture {
     private final Calls<Boolean, String> fromFiles = new Calls<>();
     private final TestProbe<LastSnapshot.Attempt> attempts = OneThread.KIT.createTestProbe();
     private final ActorRef<LastSnapshotSaver.Command> saver = spawn(LastSnapshotSaver.create(
-            environment(Mode.PERIODIC), (seen, stopped) -> fromFiles.ask(stopped.isPresent()), attempts.ref()));
+            ports(Mode.PERIODIC), (seen, stopped) -> fromFiles.ask(stopped.isPresent()), attempts.ref()));
 
     private static Observation terminating(int desired) {
         return Scene.running("a", "a leader, Terminating:Wait")

@@ -9,7 +9,6 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.round.Outcome.Ending;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
@@ -21,7 +20,6 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
@@ -30,13 +28,12 @@ import org.junit.jupiter.api.Test;
 class MemberEnactorTest extends ActorFixture {
     private final Scene scene = Scene.running("a", "a leader", "b voter", "c voter", "d learner");
     private final ClusterView view = scene.view();
-    private final TestProbe<VoteChecker.Command> voteChecker = OneThread.KIT.createTestProbe();
     private final TestProbe<HookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
     private final Map<Address, Endpoint> probed = Map.of(address(1), endpoint(address(1)));
 
     private ActorRef<MemberEnactor.Command> enactor() {
-        return spawn(MemberEnactor.create(
-                workplace(Mode.ONCE), writer.ref(), voteChecker.ref(), hookKeeper.ref(), listener));
+        return spawn(
+                MemberEnactor.create(ports(Mode.ONCE), actuators(), writer.ref(), hookKeeper.ref(), progress.ref()));
     }
 
     private void change(MembershipChange change, Rule rule) {
@@ -66,16 +63,6 @@ class MemberEnactorTest extends ActorFixture {
         expectOutcome(Ending.CONFLICT);
         writer.expectNoMessage(Duration.ZERO);
         assertEquals(List.of(), audits);
-    }
-
-    @Test
-    void aNewVoteWaitsForAComparison() {
-        comparer = Optional.of((seen, members) -> new Comparison(members.voters(), List.of(), Map.of()));
-        change(new MembershipChange.Promote(member(3)), Rule.PROMOTE_LEARNER);
-        assertEquals(
-                view, voteChecker.expectMessageClass(VoteChecker.Compare.class).view());
-        expectOutcome(Ending.WAITING);
-        changer.expectNoMessage(Duration.ZERO);
     }
 
     @Test

@@ -45,28 +45,28 @@ class ObservationDraftTest {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
-    private Memory memory = Memory.blank();
+    private GroupHistory history = GroupHistory.blank();
 
-    private static ObservationDraft draft(Role role, Memory memory, Instant at, Map<Address, PeerState> peers) {
+    private static ObservationDraft draft(Role role, GroupHistory history, Instant at, Map<Address, PeerState> peers) {
         return new ObservationDraft(
-                SELF, Samples.policy(role, true), memory.withScan(GROUP, at), GROUP, peers, Optional.empty());
+                SELF, Samples.policy(role, true), history.withScan(GROUP, at), GROUP, peers, Optional.empty());
     }
 
     private static ObservationDraft draft(Role role, int peer, PeerState state) {
-        return draft(role, Memory.blank(), T0, Map.of(address(peer), state));
+        return draft(role, GroupHistory.blank(), T0, Map.of(address(peer), state));
     }
 
     @Test
     void aClusterThatServedInTheGroupIsNotForgotten() {
         Optional<ClusterId> cluster = Optional.of(Samples.CLUSTER);
-        assertEquals(cluster, round(0, Map.of(), serving(1, A)).continuity().clusterSeen());
-        assertEquals(cluster, round(30, Map.of(), new NotServing()).continuity().clusterSeen());
+        assertEquals(cluster, round(0, Map.of(), serving(1, A)).process().clusterSeen());
+        assertEquals(cluster, round(30, Map.of(), new NotServing()).process().clusterSeen());
     }
 
     @Test
     void aClusterElsewhereDoesNotBelongToTheGroup() {
         ObservationDraft draft = draft(Role.MEMBER, 3, serving(1, A));
-        assertEquals(Optional.empty(), finish(draft, T0).continuity().clusterSeen());
+        assertEquals(Optional.empty(), finish(draft, T0).process().clusterSeen());
     }
 
     private static Observation finish(ObservationDraft draft, Instant now) {
@@ -108,13 +108,13 @@ class ObservationDraftTest {
         for (int i = 0; i < peers.length; i++) {
             states.put(address(i + 1), peers[i]);
         }
-        ObservationDraft round = draft(Role.MEMBER, memory, now, states);
+        ObservationDraft round = draft(Role.MEMBER, history, now, states);
         LookUps needed = round.lookUpsNeeded(now, MAX_AGE);
         if (!needed.isEmpty() && found != null) {
             round = round.lookedUp(needed, new Instances(found, Map.of()), now);
         }
         ObservationDraft.Finished finished = round.finish(now, new FakeFiles().inspect(), Optional.empty());
-        memory = finished.memory();
+        history = finished.history();
         return finished.seen();
     }
 
@@ -165,7 +165,7 @@ class ObservationDraftTest {
     @Test
     void theGroupIsStableAsLongAsItIsTheSameAndNoEtcdRunsInIt() {
         assertEquals(0, secondsStable(0, new NotServing()));
-        assertEquals(1, memory.groupScans());
+        assertEquals(1, history.groupScans());
         assertEquals(3, secondsStable(3, new NotServing()));
         assertEquals(0, secondsStable(6, new Silent("no answer")));
         assertEquals(0, secondsStable(9, new NotServing()));
@@ -174,6 +174,6 @@ class ObservationDraftTest {
 
     private long secondsStable(int second, PeerState otherInstance) {
         round(second, Map.of(), new NotServing(), otherInstance);
-        return Duration.between(memory.groupSince(), memory.groupScannedAt()).toSeconds();
+        return Duration.between(history.groupSince(), history.groupScannedAt()).toSeconds();
     }
 }

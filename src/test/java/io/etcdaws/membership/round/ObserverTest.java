@@ -58,12 +58,19 @@ class ObserverTest extends ActorFixture {
     private final TestProbe<Observer.Reply> replies = OneThread.KIT.createTestProbe();
     private final TestProbe<Probe> second = OneThread.KIT.createTestProbe();
     private final List<String> lives = new ArrayList<>();
-    private final ActorRef<Observer.Command> observer = spawn(Observer.create(
-            environment(Mode.ONCE), sources(), aws.ref(), progress.ref().narrow()));
+    private final ActorRef<Observer.Command> observer =
+            spawn(Observer.create(ports(Mode.ONCE), aws.ref(), progress.ref().narrow()));
 
     private void request(Optional<Group> lastGroup) {
         observer.tell(new Observer.Observe(
-                SELF, Memory.blank(), Examination.NONE, Depth.FULL, lastGroup, Recheck.NONE, Set.of(), replies.ref()));
+                SELF,
+                GroupHistory.blank(),
+                Examination.NONE,
+                Depth.FULL,
+                lastGroup,
+                Recheck.NONE,
+                Set.of(),
+                replies.ref()));
     }
 
     private void observe(Group group) {

@@ -26,11 +26,7 @@ class OwnDataStartTest extends ActorFixture {
 
     private void begin() {
         spawn(OwnDataStart.create(
-                environment(Mode.ONCE),
-                metadata.ref(),
-                aws.ref(),
-                progress.ref().narrow(),
-                reconciler.ref()));
+                ports(Mode.ONCE), metadata.ref(), aws.ref(), progress.ref().narrow(), reconciler.ref()));
     }
 
     private void expectReport(Optional<Node> self, Optional<Group> group) {

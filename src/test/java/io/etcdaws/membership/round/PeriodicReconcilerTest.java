@@ -19,13 +19,16 @@ import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.report.MembersJson;
 import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.etcd.InitialCluster.State;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.aws.GroupSource.Instances;
@@ -35,6 +38,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Tests that periodic mode keeps running rounds, even after failures. */
@@ -205,5 +210,31 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         scannedLater(THREE_TAGGED);
         fileIsUnchanged();
         changeCommand.expectNoMessage(Duration.ZERO);
+    }
+
+    @Test
+    void theDecisionIsAComparisonAsLongAsTheVoteIsWithheld() {
+        CompletableFuture<Comparison> comparison = new CompletableFuture<>();
+        comparer = Optional.of((seen, view) -> comparison.join());
+        converged();
+        Member learner = new Member(C.id(), C.name(), C.peerUrls(), C.clientUrls(), true);
+        List<Member> members = List.of(A, B, learner);
+        etcd.answer(1, serving(1, A, B, learner));
+        etcd.answer(2, serving(2, A, B, learner));
+        etcd.answer(3, serving(Samples.CLUSTER, C.id(), members, Optional.of(A.id()), true, true));
+        scannedLater(THREE_TAGGED);
+        // The round observes again, with full probes.
+        scanned(THREE_TAGGED);
+        assertEquals(
+                "compare the members' data before a new vote",
+                last().decision().orElseThrow().summary());
+        changer.expectNoMessage(Duration.ZERO);
+        comparison.complete(new Comparison(List.of(A, B), List.of(), Map.of()));
+        Awaitility.await().untilAsserted(() -> {
+            pass(Duration.ofMillis(1));
+            scanned(THREE_TAGGED);
+        });
+        assertEquals(
+                new MembershipChange.Promote(learner), expectCheckAndChange().change());
     }
 }

@@ -28,6 +28,7 @@ import io.etcdaws.membership.peersfile.PeersFileWriter.Result;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Status;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Write;
 import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.round.RunPorts.Sources;
 import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterView;
@@ -105,7 +106,7 @@ abstract class ReconcilerFixture {
     Optional<ClusterId> seenEarlier = Optional.empty();
     Optional<BiFunction<Observation, ClusterView, Comparison>> comparer = Optional.empty();
     boolean withChangeCommand;
-    Optional<Parts.SnapshotSaver> snapshots = Optional.empty();
+    Optional<Actuators.SnapshotSaver> snapshots = Optional.empty();
 
     ActorRef<NoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
@@ -150,11 +151,14 @@ abstract class ReconcilerFixture {
 
     Behavior<Reconciler.Command> reconciler(Mode mode, RoundListener other, CompletableFuture<RunResult> result) {
         RoundListener both = RoundListener.all(List.of(listener, other));
-        Parts parts = new Parts(environment(mode), sources(), actuators(), pause -> pause, new OpenConditions(), both);
-        return Reconciler.create(parts, seenEarlier, result);
+        return Reconciler.create(ports(mode, both), actuators(), seenEarlier, result);
     }
 
-    Environment environment(Mode mode) {
+    RunPorts ports(Mode mode) {
+        return ports(mode, listener);
+    }
+
+    private RunPorts ports(Mode mode, RoundListener told) {
         Policy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
         ReconcileSettings settings = Defaults.RECONCILE
                 .with("mode", mode)
@@ -166,11 +170,21 @@ abstract class ReconcilerFixture {
                 .with("refusalDelayMax", REFUSAL_DELAY)
                 .with("refusals", REFUSALS)
                 .build();
-        return new Environment(policy, settings, clock, files, work -> disk.execute(work), () -> Agreement.UNKNOWN);
+        return new RunPorts(
+                policy,
+                settings,
+                clock,
+                pause -> pause,
+                files,
+                work -> disk.execute(work),
+                () -> Agreement.UNKNOWN,
+                sources(),
+                new OpenConditions(),
+                told);
     }
 
-    Parts.Sources sources() {
-        return new Parts.Sources(
+    Sources sources() {
+        return new Sources(
                 playedBy(metadata),
                 subscriber -> {
                     notices = subscriber;
@@ -184,8 +198,8 @@ abstract class ReconcilerFixture {
                 address -> endpoints.apply(address));
     }
 
-    Parts.Actuators actuators() {
-        return new Parts.Actuators(
+    Actuators actuators() {
+        return new Actuators(
                 playedBy(writer),
                 Props.empty(),
                 withChangeCommand ? Optional.of(playedBy(changeCommand)) : Optional.empty(),

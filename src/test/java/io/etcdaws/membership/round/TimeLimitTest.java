@@ -19,7 +19,7 @@ final class TimeLimitTest extends ActorFixture {
 
     @Test
     void afterADecisionItNamesTheLastActivity() {
-        ActorRef<TimeLimit.Command> limit = spawn(TimeLimit.create(environment(Mode.ONCE), timeouts.ref()));
+        ActorRef<TimeLimit.Command> limit = spawn(TimeLimit.create(ports(Mode.ONCE), timeouts.ref()));
         limit.tell(new TimeLimit.Decided(new Decision.KeepPeersFile(Rule.START_WITH_OWN_DATA.because("it has data"))));
         limit.tell(new TimeLimit.Doing("writing"));
         limit.tell(Awaited.AWS);
@@ -32,7 +32,7 @@ final class TimeLimitTest extends ActorFixture {
 
     @Test
     void tryingTheLockAgainStillBlamesTheLock() {
-        ActorRef<TimeLimit.Command> limit = spawn(TimeLimit.create(environment(Mode.ONCE), timeouts.ref()));
+        ActorRef<TimeLimit.Command> limit = spawn(TimeLimit.create(ports(Mode.ONCE), timeouts.ref()));
         limit.tell(Awaited.LOCK);
         limit.tell(Awaited.DISK);
         pass(TIMEOUT);
@@ -41,7 +41,7 @@ final class TimeLimitTest extends ActorFixture {
 
     @Test
     void periodicModeHasNone() {
-        spawn(TimeLimit.create(environment(Mode.PERIODIC), timeouts.ref()));
+        spawn(TimeLimit.create(ports(Mode.PERIODIC), timeouts.ref()));
         pass(TIMEOUT.multipliedBy(2));
         timeouts.expectNoMessage(Duration.ZERO);
     }

@@ -32,7 +32,8 @@ class VoteCheckerTest extends ActorFixture {
             mayEnd.acquireUninterruptibly();
             return new Comparison(view.voters(), List.of(), Map.of());
         });
-        ActorRef<VoteChecker.Command> checker = spawn(VoteChecker.create(workplace(Mode.PERIODIC)));
+        ActorRef<VoteChecker.Command> checker =
+                spawn(VoteChecker.create(ports(Mode.PERIODIC), actuators(), reconciler.ref()));
         Observation first = knowing(VoteCheck.NONE);
         checker.tell(new VoteChecker.Compare(first, scene.view()));
         checker.tell(new VoteChecker.Compare(first, scene.view()));
@@ -49,6 +50,6 @@ class VoteCheckerTest extends ActorFixture {
 
     private Observation knowing(VoteCheck check) {
         Observation seen = scene.observation();
-        return seen.with(seen.continuity().withActions(true, Optional.empty(), check));
+        return seen.with(seen.process().withActions(true, Optional.empty(), check));
     }
 }

@@ -164,6 +164,6 @@ class LastSnapshotTest {
     void thatOfAShutdownThatWasCalledOffDoesNotCountForTheNext() {
         Observation seen = scene("a leader, Terminating:Wait", Kind.TERMINATING, 1, "shutdown 1m")
                 .observation();
-        assertEquals(LastSnapshot.NONE_YET, seen.continuity().lastSnapshot().in(seen.group()));
+        assertEquals(LastSnapshot.NONE_YET, seen.process().lastSnapshot().in(seen.group()));
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.membership.rules.lifecycle.TerminateHook;
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.aws.Notice.Kind;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -78,7 +78,7 @@ class LeavingTest {
 
     static boolean isExtended(Scene scene) {
         Observation seen = scene.observation();
-        Continuity known = seen.continuity();
+        ProcessFacts known = seen.process();
         return TerminateHook.isExtended(new TerminateHook.Known(
                 known.notice(), seen.group(), known.hooks(), known.lastSnapshot(), Optional.of(scene.decide())));
     }

@@ -1,7 +1,6 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.Samples;
-import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.Examination;
@@ -11,6 +10,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
+import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.aws.Instance;

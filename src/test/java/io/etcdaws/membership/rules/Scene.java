@@ -4,7 +4,6 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
@@ -22,6 +21,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Periodic;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Hooks;
@@ -88,7 +88,7 @@ public final class Scene {
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
-    private Optional<Continuity.TagRefusal> tagRefusal = Optional.empty();
+    private Optional<ProcessFacts.TagRefusal> tagRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private final Set<Transition> handled = EnumSet.noneOf(Transition.class);
     private Instant lifecycleSince = NOW.minusSeconds(60);
@@ -142,7 +142,7 @@ public final class Scene {
             case "untagged-for" -> untaggedSince = Optional.of(Lines.ago(value));
             case "tag-refused" ->
                 tagRefusal = Optional.of(
-                        new Continuity.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
+                        new ProcessFacts.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
                 cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));
@@ -371,12 +371,12 @@ public final class Scene {
                 peersFile,
                 states,
                 all,
-                continuity(group));
+                process(group));
     }
 
-    private Continuity continuity(Group group) {
+    private ProcessFacts process(Group group) {
         Optional<LifecycleState> state = group.find(self.id()).flatMap(Instance::lifecycle);
-        return new Continuity(
+        return new ProcessFacts(
                 settled,
                 clusterSeen,
                 notice,

@@ -207,7 +207,8 @@ public record ChangeInvariants(Simulation world) {
         @Override
         public void round(Program program, Round round) {
             boolean joins =
-                    round.decision().orElse(null) instanceof ChangeMembership made && made.change() instanceof Add;
+                    round.decision().map(ChangeInvariants::intended).orElse(null) instanceof ChangeMembership made
+                            && made.change() instanceof Add;
             if (joins && round.observation().orElseThrow().dataDirectory().holdsData()) {
                 throw violated(program + " joins over the data of something else");
             }
@@ -313,7 +314,7 @@ public record ChangeInvariants(Simulation world) {
         }
 
         private static boolean acts(Decision decision) {
-            return decision instanceof Decision.ChangeMembership
+            return intended(decision) instanceof Decision.ChangeMembership
                     || decision instanceof Decision.WritePeersFile
                     // During a restore, a node only confirms that it holds no old data itself.
                     || (decision instanceof Decision.WriteTag write
@@ -347,7 +348,7 @@ public record ChangeInvariants(Simulation world) {
         @Override
         public void round(Program program, Round round) {
             SimulatedEtcd own = program.machine.etcd;
-            if (!(round.decision().orElse(null) instanceof ChangeMembership change)
+            if (!(round.decision().map(ChangeInvariants::intended).orElse(null) instanceof ChangeMembership change)
                     || !OF_THE_LEADER.contains(change.reason().rule())
                     || own == null
                     || world.plan.has(Option.ONE_SHOT)) {
@@ -480,5 +481,10 @@ public record ChangeInvariants(Simulation world) {
                 }
             }
         }
+    }
+
+    /** A vote must be right even while it waits for a comparison. */
+    private static Decision intended(Decision decision) {
+        return decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
     }
 }

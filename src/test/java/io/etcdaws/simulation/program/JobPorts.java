@@ -7,7 +7,7 @@ import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
-import io.etcdaws.membership.round.Parts;
+import io.etcdaws.membership.round.Actuators;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RunResult;
@@ -63,7 +63,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
     private final Simulation world;
     private final Program program;
     private final MonotonicClock clock;
-    private Optional<Parts.SnapshotSaver> saver = Optional.empty();
+    private Optional<Actuators.SnapshotSaver> saver = Optional.empty();
     private int loads;
 
     JobPorts(Simulation world, Program program, MonotonicClock clock) {
@@ -133,7 +133,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
                 this);
     }
 
-    Optional<Parts.SnapshotSaver> lastSnapshots() {
+    Optional<Actuators.SnapshotSaver> lastSnapshots() {
         return saver.map(real -> (seen, stopped) -> real.save(seen, stopped).whenComplete((saved, failure) -> {
             if (failure == null) {
                 world.note(program.machine.id.value(), saved);

@@ -9,12 +9,13 @@ import io.etcdaws.membership.observe.NoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.membership.round.Environment;
+import io.etcdaws.membership.round.Actuators;
 import io.etcdaws.membership.round.Inquirer;
-import io.etcdaws.membership.round.Parts;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.RunPorts;
+import io.etcdaws.membership.round.RunPorts.Sources;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -165,22 +166,14 @@ public final class Program {
         AwsPort aws = new AwsPort(world, this);
         EtcdPort etcd = new EtcdPort(world, this);
         DiskPort disk = new DiskPort(world, this);
-        Parts parts = new Parts(
-                environment(disk),
-                sources(aws, etcd),
-                actuators(aws, etcd, disk),
-                this::jittered,
-                jobPorts.conditions,
-                new Listener());
-        return Reconciler.create(parts, seenEarlier, outcome);
+        return Reconciler.create(ports(aws, etcd, disk), actuators(aws, etcd, disk), seenEarlier, outcome);
     }
 
     /** A command that observes once. */
     private Behavior<Observation> command(CompletableFuture<RunResult> failure) {
-        Parts.Sources sources = sources(new AwsPort(world, this), new EtcdPort(world, this));
-        Environment environment = environment(new DiskPort(world, this));
+        RunPorts ports = ports(new AwsPort(world, this), new EtcdPort(world, this), new DiskPort(world, this));
         return Behaviors.setup(context -> {
-            context.spawnAnonymous(Inquirer.create(environment, sources, jobPorts.conditions, failure))
+            context.spawnAnonymous(Inquirer.create(ports, failure))
                     .tell(new Inquirer.Look(Set.of(), context.getSelf()));
             return Behaviors.receiveMessage(seen -> {
                 if (alive) {
@@ -204,12 +197,22 @@ public final class Program {
         deliver(() -> actor.<PeriodicMode.Command>unsafeUpcast().tell(new PeriodicMode.RoundWanted()));
     }
 
-    private Environment environment(DiskPort disk) {
-        return new Environment(policy(), settings(mode), clock, disk, Runnable::run, jobPorts.jobs::agreement);
+    private RunPorts ports(AwsPort aws, EtcdPort etcd, DiskPort disk) {
+        return new RunPorts(
+                policy(),
+                settings(mode),
+                clock,
+                this::jittered,
+                disk,
+                Runnable::run,
+                jobPorts.jobs::agreement,
+                sources(aws, etcd),
+                jobPorts.conditions,
+                new Listener());
     }
 
-    private Parts.Sources sources(AwsPort aws, EtcdPort etcd) {
-        return new Parts.Sources(
+    private Sources sources(AwsPort aws, EtcdPort etcd) {
+        return new Sources(
                 MetadataReader.create(aws, AWS_SETTINGS, random),
                 subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
                 GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
@@ -217,9 +220,9 @@ public final class Program {
                 Samples::endpoint);
     }
 
-    private Parts.Actuators actuators(AwsPort aws, EtcdPort etcd, DiskPort disk) {
+    private Actuators actuators(AwsPort aws, EtcdPort etcd, DiskPort disk) {
         ElapsedTime elapsed = new ElapsedTime(this::nanoTime, () -> wallClock().toEpochMilli());
-        return new Parts.Actuators(
+        return new Actuators(
                 PeersFileWriter.create(disk, FILE_SETTINGS),
                 Props.empty(),
                 Optional.empty(),

@@ -12,7 +12,7 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
-import io.etcdaws.membership.round.Parts;
+import io.etcdaws.membership.round.Actuators;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarm;
 import io.etcdaws.membership.rules.comparison.Findings;
@@ -93,7 +93,7 @@ public final class JobBench implements Jobs.Reports {
                 this);
     }
 
-    public Parts.SnapshotSaver lastSnapshots() {
+    public Actuators.SnapshotSaver lastSnapshots() {
         return new Jobs().lastSnapshots(parts()).orElseThrow();
     }
 

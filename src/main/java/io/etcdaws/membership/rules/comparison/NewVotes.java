@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules.comparison;
 
+import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
@@ -24,16 +25,32 @@ public final class NewVotes {
 
     private NewVotes() {}
 
+    /**
+     * Replaces a decision that gives a vote, if the members must be compared first.
+     *
+     * @param hasHashes false if only etcd's v2 API may be used
+     */
+    public static Decision compareFirst(Decision decision, Observation seen, boolean hasHashes) {
+        if (!(decision instanceof Decision.ChangeMembership vote)
+                || !needsComparison(vote.change(), vote.basis(), seen)) {
+            return decision;
+        }
+        if (lacksWitnesses(vote.basis())) {
+            return new Decision.CompareFirst(vote, false);
+        }
+        return hasHashes ? new Decision.CompareFirst(vote, true) : vote;
+    }
+
     /** Nobody can dispute the data of a single voter. */
-    public static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
-        VoteCheck last = seen.continuity().voteCheck();
+    private static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
+        VoteCheck last = seen.process().voteCheck();
         return change.givesVote()
                 && view.voters().size() > 1
                 && !(last.isAbout(view) && seen.now().isBefore(last.repeatAt()));
     }
 
     /** Whether the round has missed so many voters that a comparison could not find a dispute. The cluster has quorum, so they run. */
-    public static boolean lacksWitnesses(ClusterView view) {
+    private static boolean lacksWitnesses(ClusterView view) {
         return view.voters().stream()
                         .map(view::stateOf)
                         .filter(it -> it instanceof PeerState.Serving || it.runsUnreadably())
@@ -43,7 +60,7 @@ public final class NewVotes {
 
     /** The cluster, if it is time to see whether its dispute has ended. */
     public static Optional<ClusterView> toCompareAgain(Observation seen) {
-        VoteCheck last = seen.continuity().voteCheck();
+        VoteCheck last = seen.process().voteCheck();
         return last.disputed().isEmpty() || seen.now().isBefore(last.repeatAt())
                 ? Optional.empty()
                 : SeenCluster.withQuorum(seen).filter(last::isAbout);
@@ -57,7 +74,7 @@ public final class NewVotes {
 
     /** Without hashes, no dispute begins and none ends. A learner without a hash is taken for a copy of disputed data. */
     public static VoteCheck after(Comparison comparison, ClusterView view, Observation began, Instant ended) {
-        Set<MemberId> disputed = new HashSet<>(began.continuity().voteCheck().disputedIn(view));
+        Set<MemberId> disputed = new HashSet<>(began.process().voteCheck().disputedIn(view));
         if (comparison.showsDifference()) {
             disputed.addAll(Findings.ids(view.members()));
         }

@@ -59,6 +59,8 @@ public sealed interface Decision {
 
         R on(ChangeMembership change);
 
+        R on(CompareFirst compare);
+
         R on(Converged converged);
 
         R on(TransferLeadership move);
@@ -144,6 +146,38 @@ public sealed interface Decision {
         @Override
         public String summary() {
             return change.toString();
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+    }
+
+    /**
+     * Compare the members' data. A later round decides about the new vote.
+     *
+     * @param possible whether enough voters have answered. If not, this round only waits
+     */
+    record CompareFirst(ChangeMembership vote, boolean possible) implements Decision {
+
+        public static final String WAITING_FOR = "a comparison of the members' data";
+
+        @Override
+        public Reason reason() {
+            return vote.reason();
+        }
+
+        @Override
+        public String summary() {
+            return possible
+                    ? "compare the members' data before a new vote"
+                    : "wait until enough voters answer for " + WAITING_FOR;
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.WAITS;
         }
 
         @Override

@@ -32,7 +32,7 @@ public final class GroupAdmission {
                     "group " + group + " to list this instance",
                     Rule.IDENTIFY_NODE.because("AWS does not list " + id + " in its group")));
         }
-        Optional<Notice> notice = observation.continuity().notice().filter(Notice::isCertain);
+        Optional<Notice> notice = observation.process().notice().filter(Notice::isCertain);
         String inPool = "this instance is in the warm pool of group " + group;
         if (notice.isPresent()) {
             String heard = notice.get().evidence();

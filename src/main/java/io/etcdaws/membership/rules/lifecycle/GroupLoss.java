@@ -31,9 +31,9 @@ public final class GroupLoss {
     }
 
     public static Optional<Decision> decide(Observation observation, Policy policy) {
-        Map<InstanceId, Sighting> lost = new TreeMap<>(observation.continuity().lost());
+        Map<InstanceId, Sighting> lost = new TreeMap<>(observation.process().lost());
         boolean periodic =
-                policy.periodic().isPresent() && observation.continuity().settled();
+                policy.periodic().isPresent() && observation.process().settled();
         if (!periodic || confirmed(lost, policy)) {
             return Optional.empty();
         }

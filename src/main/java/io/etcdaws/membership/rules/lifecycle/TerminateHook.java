@@ -58,7 +58,7 @@ public final class TerminateHook {
      * notice.
      */
     public static boolean isAwaited(Observation seen) {
-        boolean byGroup = seen.continuity()
+        boolean byGroup = seen.process()
                 .notice()
                 .filter(notice -> notice.isCertain() && notice.kind() != Notice.Kind.INTERRUPTED)
                 .isPresent();

@@ -603,7 +603,7 @@ class RecoveringTest {
                 .toList();
         Observation seen = Samples.observation(
                 NOW, Samples.SELF, new Group("etcd", desired, instances, Optional.of(tag)), own, peers);
-        return seen.with(Defaults.of(seen.continuity()).with("pause", pause).build());
+        return seen.with(Defaults.of(seen.process()).with("pause", pause).build());
     }
 
     private Recovering rule() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.VoteCheck;
@@ -60,5 +61,17 @@ class NewVotesTest {
         assertEquals(
                 rule,
                 Decider.decide(scene.observation(), scene.policy()).reason().rule());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, CompareFirst", "false, ChangeMembership"})
+    void aVoteWaitsForAComparisonIfEtcdHasHashes(boolean hasHashes, String kind) {
+        Scene scene = scene("b voter");
+        Decision vote = Decider.decide(scene.observation(), scene.policy());
+        assertEquals(
+                kind,
+                NewVotes.compareFirst(vote, scene.observation(), hasHashes)
+                        .getClass()
+                        .getSimpleName());
     }
 }

@@ -18,8 +18,6 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Continuity;
-import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
@@ -33,6 +31,8 @@ import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.etcd.Address;
@@ -98,7 +98,7 @@ final class Invariants {
         this.rule = decision.reason().rule();
         this.own = world.members.stream().filter(world::isSelf).findFirst();
         this.ownEtcd = world.etcdAt(seen.self().address());
-        this.notice = seen.continuity().notice().map(Notice::kind);
+        this.notice = seen.process().notice().map(Notice::kind);
         this.periodic = policy.periodic().isPresent();
         this.hasData = seen.dataDirectory().holdsData();
     }
@@ -243,7 +243,7 @@ final class Invariants {
     }
 
     private void checkTurns() {
-        Continuity known = seen.continuity();
+        ProcessFacts known = seen.process();
         boolean serves = own.filter(Member::started).isPresent() && ownEtcd instanceof Serving;
         if (!periodic || !known.settled() || !serves || leaves() || rebuilds()) {
             return;
@@ -287,7 +287,7 @@ final class Invariants {
         }
         if (decision instanceof TransferLeadership transfer) {
             Member next = transfer.to();
-            boolean again = seen.continuity().transferred();
+            boolean again = seen.process().transferred();
             require(
                     "only a leader with a notice or bad data transfers the leadership",
                     (rebuilds() || (periodic && notice.isPresent())) && leads());
@@ -299,7 +299,7 @@ final class Invariants {
     private void checkTag() {
         if (AFTER_TAGGING.contains(rule)
                 && !isTagged()
-                && seen.continuity().tagRefusal().isEmpty()
+                && seen.process().tagRefusal().isEmpty()
                 && isExpected()) {
             boolean firstLeader =
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
@@ -408,7 +408,7 @@ final class Invariants {
             boolean oneShot = starts || passive || decision instanceof ChangeMembership || rebuilds();
             require("only periodic mode maintains a cluster", oneShot && !PERIODIC_ONLY.contains(rule));
         }
-        if (periodic && !seen.continuity().settled() && notice.isEmpty()) {
+        if (periodic && !seen.process().settled() && notice.isEmpty()) {
             require("until it has settled, periodic mode decides like one-shot mode", decidesLikeOneShot());
         }
     }
@@ -436,7 +436,7 @@ final class Invariants {
         if (waits(decision, Until.TIME_PASSES)) {
             require("a wait for time ends with time", !waits(Decider.decide(world.later(), policy), Until.TIME_PASSES));
         }
-        if (seen.continuity().settled() && !seen.continuity().lost().isEmpty()) {
+        if (seen.process().settled() && !seen.process().lost().isEmpty()) {
             boolean waits = decision instanceof Wait && rule == Rule.CONFIRM_GROUP_LOSS;
             boolean refuses = decision instanceof Refuse && rule == Rule.SEVERAL_CLUSTERS;
             require("nothing is done after an unconfirmed loss", waits || refuses);

@@ -3,8 +3,6 @@ package io.etcdaws.membership.rules.worlds;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Continuity;
-import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
@@ -13,6 +11,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -176,7 +176,7 @@ final class World {
     }
 
     boolean isStuck(Member learner) {
-        Instant idleSince = seen.continuity().learnersIdleSince().get(learner.id());
+        Instant idleSince = seen.process().learnersIdleSince().get(learner.id());
         return !hasCaughtUp(learner) && idleSince != null && secondsSince(idleSince) >= 300;
     }
 
@@ -264,9 +264,9 @@ final class World {
 
     /** Some rounds later, with a change that is still due. */
     World overdue(MembershipChange change, Duration lasting) {
-        Continuity known = seen.continuity();
+        ProcessFacts known = seen.process();
         Overdue overdue = new Overdue(change, seen.now().minus(lasting));
-        Continuity later = continuity(known.clusterSeen(), known.lost(), Optional.of(overdue), known.pause());
+        ProcessFacts later = process(known.clusterSeen(), known.lost(), Optional.of(overdue), known.pause());
         return new World(seen.with(later), policy, members);
     }
 
@@ -276,18 +276,18 @@ final class World {
     }
 
     Observation paused() {
-        Continuity known = seen.continuity();
-        return seen.with(continuity(known.clusterSeen(), known.lost(), known.overdue(), Optional.of(Samples.pause())));
+        ProcessFacts known = seen.process();
+        return seen.with(process(known.clusterSeen(), known.lost(), known.overdue(), Optional.of(Samples.pause())));
     }
 
     Observation havingSeen(ClusterId cluster) {
-        Continuity known = seen.continuity();
-        return seen.with(continuity(Optional.of(cluster), known.lost(), known.overdue(), known.pause()));
+        ProcessFacts known = seen.process();
+        return seen.with(process(Optional.of(cluster), known.lost(), known.overdue(), known.pause()));
     }
 
     /** After minutes in which all answers have stayed the same. */
     Observation later() {
-        Continuity known = seen.continuity();
+        ProcessFacts known = seen.process();
         return new Observation(
                 seen.now().plus(LATER),
                 seen.self(),
@@ -299,7 +299,7 @@ final class World {
                 seen.peersFile(),
                 seen.peers(),
                 later(seen.sightings()),
-                continuity(known.clusterSeen(), later(known.lost()), known.overdue(), known.pause()));
+                process(known.clusterSeen(), later(known.lost()), known.overdue(), known.pause()));
     }
 
     private static <K> Map<K, Sighting> later(Map<K, Sighting> sightings) {
@@ -322,10 +322,10 @@ final class World {
         return seen.with(peers);
     }
 
-    private Continuity continuity(
+    private ProcessFacts process(
             Optional<ClusterId> cluster, Map<InstanceId, Sighting> lost, Optional<Overdue> due, Optional<Pause> pause) {
-        Continuity known = seen.continuity();
-        return new Continuity(
+        ProcessFacts known = seen.process();
+        return new ProcessFacts(
                 known.settled(),
                 cluster,
                 known.notice(),

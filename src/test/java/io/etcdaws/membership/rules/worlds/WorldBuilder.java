@@ -15,7 +15,6 @@ import io.etcdaws.membership.rules.worlds.SmallWorlds.Probe;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Setup;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Written;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Continuity;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
@@ -31,6 +30,7 @@ import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Hooks;
 import io.etcdaws.model.aws.Instance;
@@ -109,7 +109,7 @@ final class WorldBuilder {
                 file ? PeersFileState.CURRENT : PeersFileState.MISSING,
                 probes,
                 sightings,
-                periodic ? continuity() : Samples.firstRound(Optional.empty()));
+                periodic ? process() : Samples.firstRound(Optional.empty()));
         return new World(seen, policy(own, periodic), membersWithQuorum(seen));
     }
 
@@ -171,7 +171,7 @@ final class WorldBuilder {
         }
     }
 
-    private Continuity continuity() {
+    private ProcessFacts process() {
         Optional<Notice> notice = switch (own.mode()) {
             case TERMINATING, SCALED_TO_ZERO, UNSAVED -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
             case RETURNING -> Optional.of(new Notice(Notice.Kind.WARM_POOL, "Warmed:Stopped"));
@@ -184,7 +184,7 @@ final class WorldBuilder {
                 .findFirst()
                 .flatMap(Instance::lifecycle);
         Sighting unconfirmed = Sighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
-        return new Continuity(
+        return new ProcessFacts(
                 own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED,
                 Optional.empty(),
                 notice,

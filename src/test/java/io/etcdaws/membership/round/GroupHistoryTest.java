@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long a state counts as unchanged. {@link ObservationDraftTest} covers how sightings are counted. */
-class MemoryTest {
+class GroupHistoryTest {
     private static final MemberId MEMBER = new MemberId(3);
     private static final Instance FIRST = instance(1);
     private static final Group ONE = group(FIRST);
@@ -31,48 +31,48 @@ class MemoryTest {
     @Test
     void anAnswerThatLacksALeavingInstanceIsAChange() {
         Instance leaving = instance("i-0000000f", "10.0.0.6", "Terminating:Wait", InstanceState.RUNNING);
-        Memory memory = Memory.blank().withScan(group(leaving), at(0));
+        GroupHistory history = GroupHistory.blank().withScan(group(leaving), at(0));
 
-        assertEquals(at(9), memory.withScan(group(), at(9)).groupSince());
+        assertEquals(at(9), history.withScan(group(), at(9)).groupSince());
     }
 
     @Test
     void countsTheScansThatShowTheSameGroupEachOnce() {
-        Memory memory = Memory.blank();
+        GroupHistory history = GroupHistory.blank();
         for (int second : List.of(0, 3, 3, 6)) {
-            memory = memory.withScan(ONE, at(second));
+            history = history.withScan(ONE, at(second));
         }
-        assertEquals(at(0), memory.groupSince());
-        assertEquals(3, memory.groupScans());
-        assertEquals(at(6), memory.groupScannedAt());
+        assertEquals(at(0), history.groupSince());
+        assertEquals(3, history.groupScans());
+        assertEquals(at(6), history.groupScannedAt());
     }
 
     @Test
     void startsAgainWhenAnInstanceComesOrGoesOrGetsItsAddress() {
-        Memory memory = Memory.blank();
+        GroupHistory history = GroupHistory.blank();
         var noAddress = new Instance(FIRST.id(), FIRST.lifecycle(), FIRST.state(), Optional.empty(), Set.of(), "a");
         int second = 0;
         for (Group group : List.of(group(noAddress), ONE, group(FIRST, instance(2)), ONE, group(), ONE)) {
             second += 3;
-            memory = memory.withScan(group, at(second));
-            assertEquals(at(second), memory.groupSince());
-            assertEquals(1, memory.groupScans());
+            history = history.withScan(group, at(second));
+            assertEquals(at(second), history.groupSince());
+            assertEquals(1, history.groupScans());
         }
     }
 
     @Test
     void startsAgainWhenTheInstanceOfAMemberOrItsStateOrPlaceChanges() {
-        Memory memory = Memory.blank();
+        GroupHistory history = GroupHistory.blank();
         for (Sighting read : List.of(
                 read("i-0000000c", InstanceState.NOT_FOUND, false, 0),
                 read("i-0000000c", InstanceState.RUNNING, false, 6),
                 read("i-0000000c", InstanceState.NOT_FOUND, false, 12),
                 read("i-0000000d", InstanceState.NOT_FOUND, false, 18),
                 read("i-0000000d", InstanceState.NOT_FOUND, true, 24))) {
-            memory = memory.withReads(Map.of(MEMBER, read));
-            assertEquals(Map.of(MEMBER, read), memory.sightings());
+            history = history.withReads(Map.of(MEMBER, read));
+            assertEquals(Map.of(MEMBER, read), history.sightings());
         }
-        assertEquals(Map.of(), memory.withReads(Map.of()).sightings(), "nobody lists the member any more");
+        assertEquals(Map.of(), history.withReads(Map.of()).sightings(), "nobody lists the member any more");
     }
 
     private static Sighting read(String instance, InstanceState state, boolean inGroup, int seconds) {

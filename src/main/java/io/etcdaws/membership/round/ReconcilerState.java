@@ -6,10 +6,10 @@ import io.etcdaws.membership.rules.Recheck;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Condition;
-import io.etcdaws.model.Continuity;
-import io.etcdaws.model.Continuity.TagRefusal;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Notice;
@@ -21,18 +21,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the {@link Reconciler} knows. Each of its states passes this value on to the next one.
+ * All that the {@link Reconciler} keeps between two messages. Each of its behaviors passes this value on to the next one.
  *
  * @param self empty until the metadata has named this instance
  * @param ownData present as long as etcd may still start with this node's own data, without an observation
  * @param last the last round that reached a decision
  * @param unlistedSince since when AWS has answered that the group does not list this instance
  */
-record Knowledge(
+record ReconcilerState(
         Progress round,
         Optional<Node> self,
         Optional<OwnDataEvidence> ownData,
-        Memory memory,
+        GroupHistory history,
         Optional<Decided> last,
         Optional<Instant> unlistedSince,
         News news) {
@@ -47,15 +47,15 @@ record Knowledge(
 
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
-    /** What the children have reported. {@link Continuity} explains the components. */
+    /** What the children have reported. {@link ProcessFacts} explains the components. */
     record News(boolean settled, Optional<Notice> notice, Optional<TagRefusal> tagRefusal, VoteCheck voteCheck) {}
 
-    static Knowledge atStart(Optional<ClusterId> seenEarlier) {
-        return new Knowledge(
+    static ReconcilerState atStart(Optional<ClusterId> seenEarlier) {
+        return new ReconcilerState(
                 new Progress(0, Instant.MIN, false, false, false),
                 Optional.empty(),
                 Optional.empty(),
-                Memory.blank().withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
+                GroupHistory.blank().withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
                 Optional.empty(),
                 new News(false, Optional.empty(), Optional.empty(), VoteCheck.NONE));
@@ -71,7 +71,7 @@ record Knowledge(
 
     /** Adds the results of this node's actions to an observation, so that the rules see them. */
     Observation addTo(Observation seen) {
-        return seen.with(seen.continuity().withActions(news.settled(), news.tagRefusal(), news.voteCheck()));
+        return seen.with(seen.process().withActions(news.settled(), news.tagRefusal(), news.voteCheck()));
     }
 
     /** Which peers a new round may ask only for their status. */
@@ -91,32 +91,32 @@ record Knowledge(
 
     // The steps of a round.
 
-    Knowledge identified(Node node) {
-        return new Knowledge(round, Optional.of(node), ownData, memory, last, unlistedSince, news);
+    ReconcilerState identified(Node node) {
+        return new ReconcilerState(round, Optional.of(node), ownData, history, last, unlistedSince, news);
     }
 
-    Knowledge inNextRound(Instant now) {
+    ReconcilerState inNextRound(Instant now) {
         return with(new Progress(round.number() + 1, now, round.followsConverged(), false, false));
     }
 
-    Knowledge unlistedAt(Instant now) {
-        return new Knowledge(round, self, ownData, memory, last, Optional.of(unlistedSince.orElse(now)), news);
+    ReconcilerState unlistedAt(Instant now) {
+        return new ReconcilerState(round, self, ownData, history, last, Optional.of(unlistedSince.orElse(now)), news);
     }
 
     /** The decision has taken all news into account, so the round is no longer urgent. */
-    Knowledge decided(Observation seen, Decision decision, List<Condition> conditions, Memory learned) {
-        return new Knowledge(
+    ReconcilerState decided(Observation seen, Decision decision, List<Condition> conditions, GroupHistory learned) {
+        return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
                 self,
                 ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(seen.group()))),
-                learned.with(learned.periodic().withDecision(decision, seen.now())),
+                learned.with(learned.pending().withDecision(decision, seen.now())),
                 Optional.of(new Decided(round.number(), seen, decision, conditions)),
                 Optional.empty(),
                 news);
     }
 
-    Knowledge after(Ending ending) {
-        Knowledge ended = with(new Progress(
+    ReconcilerState after(Ending ending) {
+        ReconcilerState ended = with(new Progress(
                 round.number(), round.startedAt(), ending == Ending.CONVERGED, round.urgent(), round.finishing()));
         return ending.settles()
                 ? ended.withOwnData(Optional.empty())
@@ -124,57 +124,57 @@ record Knowledge(
                 : ended;
     }
 
-    Knowledge urgent() {
+    ReconcilerState urgent() {
         return with(new Progress(round.number(), round.startedAt(), round.followsConverged(), true, round.finishing()));
     }
 
-    Knowledge finishing() {
+    ReconcilerState finishing() {
         return with(new Progress(round.number(), round.startedAt(), round.followsConverged(), round.urgent(), true));
     }
 
-    private Knowledge with(Progress progress) {
-        return new Knowledge(progress, self, ownData, memory, last, unlistedSince, news);
+    private ReconcilerState with(Progress progress) {
+        return new ReconcilerState(progress, self, ownData, history, last, unlistedSince, news);
     }
 
     // The evidence for a start with own data.
 
-    Knowledge with(OwnDataEvidence evidence) {
+    ReconcilerState with(OwnDataEvidence evidence) {
         return withOwnData(Optional.of(evidence));
     }
 
-    Knowledge withFiles(Contents files) {
+    ReconcilerState withFiles(Contents files) {
         return withOwnData(ownData.map(it -> new OwnDataEvidence(files, it.group())));
     }
 
-    Knowledge withGroup(Group group) {
+    ReconcilerState withGroup(Group group) {
         return withOwnData(ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(group))));
     }
 
     /** An answer that comes late counts only if no other one has come. */
-    Knowledge withLateGroup(Group group) {
+    ReconcilerState withLateGroup(Group group) {
         return ownData.flatMap(OwnDataEvidence::group).isPresent() ? this : withGroup(group);
     }
 
-    private Knowledge withOwnData(Optional<OwnDataEvidence> evidence) {
-        return new Knowledge(round, self, evidence, memory, last, unlistedSince, news);
+    private ReconcilerState withOwnData(Optional<OwnDataEvidence> evidence) {
+        return new ReconcilerState(round, self, evidence, history, last, unlistedSince, news);
     }
 
     // News from the children.
 
-    Knowledge noticed(Optional<Notice> notice) {
+    ReconcilerState noticed(Optional<Notice> notice) {
         return with(new News(settled(), notice, news.tagRefusal(), news.voteCheck()))
                 .urgent();
     }
 
-    Knowledge tagAnswered(Optional<TagRefusal> refusal) {
+    ReconcilerState tagAnswered(Optional<TagRefusal> refusal) {
         return with(new News(settled(), notice(), refusal, news.voteCheck()));
     }
 
-    Knowledge votesChecked(VoteCheck check) {
+    ReconcilerState votesChecked(VoteCheck check) {
         return with(new News(settled(), notice(), news.tagRefusal(), check)).urgent();
     }
 
-    private Knowledge with(News latest) {
-        return new Knowledge(round, self, ownData, memory, last, unlistedSince, latest);
+    private ReconcilerState with(News latest) {
+        return new ReconcilerState(round, self, ownData, history, last, unlistedSince, latest);
     }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What this process knows from earlier rounds, as part of an {@link Observation}.
+ * The part of an {@link Observation} that is about this process: what it has done, what it was told, and since when it waits.
  *
  * @param settled whether this process has put the peers file in place
  * @param clusterSeen the first cluster whose members this process has seen in the group
@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param pause the pause that is in effect
  * @param configFile the file that etcd was found to read instead of the peers file
  */
-public record Continuity(
+public record ProcessFacts(
         boolean settled,
         Optional<ClusterId> clusterSeen,
         Optional<Notice> notice,
@@ -53,14 +53,14 @@ public record Continuity(
         public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
     }
 
-    public Continuity {
+    public ProcessFacts {
         lost = Map.copyOf(lost);
         learnersIdleSince = Map.copyOf(learnersIdleSince);
     }
 
     /** Adds the results of this node's own actions. */
-    public Continuity withActions(boolean settled, Optional<TagRefusal> tagRefusal, VoteCheck voteCheck) {
-        return new Continuity(
+    public ProcessFacts withActions(boolean settled, Optional<TagRefusal> tagRefusal, VoteCheck voteCheck) {
+        return new ProcessFacts(
                 settled,
                 clusterSeen,
                 notice,
@@ -79,9 +79,9 @@ public record Continuity(
     }
 
     /** Adds what is known about the launch and the termination of this instance. */
-    public Continuity withLifecycle(
+    public ProcessFacts withLifecycle(
             Optional<Notice> notice, Instant noticedAt, boolean transferred, Hooks hooks, LastSnapshot lastSnapshot) {
-        return new Continuity(
+        return new ProcessFacts(
                 settled,
                 clusterSeen,
                 notice,

@@ -3,9 +3,9 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.GroupLoss;
-import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -20,14 +20,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What periodic mode knows from earlier rounds. Immutable.
+ * The changes that periodic mode waits for, and since when.
  *
  * @param confirmed the expected instances in the last answer that counts
  * @param lost instances that disappeared at once and are not confirmed to be gone
  * @param overdue a change that is another node's turn to make
  * @param untaggedSince since when only the group's tag has been missing
  */
-record PeriodicMemory(
+record PendingChanges(
         Set<InstanceId> confirmed,
         Map<InstanceId, Sighting> lost,
         Map<MemberId, Progress> learners,
@@ -36,14 +36,14 @@ record PeriodicMemory(
     /** A learner's highest applied log index, and when it reached that index. */
     record Progress(long index, Instant since) {}
 
-    PeriodicMemory {
+    PendingChanges {
         confirmed = Set.copyOf(confirmed);
         lost = Map.copyOf(lost);
         learners = Map.copyOf(learners);
     }
 
-    static PeriodicMemory blank() {
-        return new PeriodicMemory(Set.of(), Map.of(), Map.of(), Optional.empty(), Optional.empty());
+    static PendingChanges blank() {
+        return new PendingChanges(Set.of(), Map.of(), Map.of(), Optional.empty(), Optional.empty());
     }
 
     /** The expected instances that disappeared; empty if there is only one, which is normal. */
@@ -54,18 +54,18 @@ record PeriodicMemory(
     }
 
     /** Adds an answer about the group, and what EC2 says about the instances that disappeared. */
-    PeriodicMemory withGroup(Group group, Map<InstanceId, Sighting> reads, Policy policy) {
+    PendingChanges withGroup(Group group, Map<InstanceId, Sighting> reads, Policy policy) {
         Map<InstanceId, Sighting> missing = new HashMap<>();
         for (InstanceId id : lostBy(group)) {
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
         return GroupLoss.confirmed(missing, policy)
-                ? new PeriodicMemory(expected(group), Map.of(), learners, overdue, untaggedSince)
-                : new PeriodicMemory(confirmed, missing, learners, overdue, untaggedSince);
+                ? new PendingChanges(expected(group), Map.of(), learners, overdue, untaggedSince)
+                : new PendingChanges(confirmed, missing, learners, overdue, untaggedSince);
     }
 
-    PeriodicMemory withTag(boolean tagged) {
-        return new PeriodicMemory(confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
+    PendingChanges withTag(boolean tagged) {
+        return new PendingChanges(confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private Sighting sighting(InstanceId id, Optional<Sighting> read) {
@@ -79,22 +79,23 @@ record PeriodicMemory(
     }
 
     /** Updates the progress and forgets learners that are gone. */
-    PeriodicMemory withLearners(Map<MemberId, Optional<Long>> indexes, Instant now) {
+    PendingChanges withLearners(Map<MemberId, Optional<Long>> indexes, Instant now) {
         Map<MemberId, Progress> progress = new HashMap<>();
         indexes.forEach((learner, index) -> {
             long seen = index.orElse(0L);
             Progress before = learners.get(learner);
             progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
         });
-        return new PeriodicMemory(confirmed, lost, progress, overdue, untaggedSince);
+        return new PendingChanges(confirmed, lost, progress, overdue, untaggedSince);
     }
 
-    PeriodicMemory withDecision(Decision decision, Instant now) {
-        return new PeriodicMemory(confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
+    PendingChanges withDecision(Decision decision, Instant now) {
+        return new PendingChanges(confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {
-        if (decision instanceof Decision.ChangeMembership own && own.change().givesVote()) {
+        Decision due = decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
+        if (due instanceof Decision.ChangeMembership own && own.change().givesVote()) {
             // A comparison comes first, and must not cost this node its turn.
             return overdue.filter(known -> known.change().equals(own.change()));
         }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a round knows from earlier rounds. Immutable.
+ * What earlier rounds have seen of the group and its instances, and for how long.
  *
  * @param listed the instances that may have data; one that is leaving counts, because an answer of AWS may lack it
  * @param groupSince since when they have been unchanged, without a running etcd that may have data
@@ -25,7 +25,7 @@ import java.util.Set;
  * @param sightings what EC2 says about the instance of each member
  * @param clusterSeen the first cluster with data that was seen in the group
  */
-record Memory(
+record GroupHistory(
         List<Listed> listed,
         Instant groupSince,
         Instant groupScannedAt,
@@ -33,16 +33,16 @@ record Memory(
         Map<MemberId, Sighting> sightings,
         Placements placements,
         Optional<ClusterId> clusterSeen,
-        PeriodicMemory periodic) {
+        PendingChanges pending) {
     record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
 
-    Memory {
+    GroupHistory {
         listed = List.copyOf(listed);
         sightings = Map.copyOf(sightings);
     }
 
-    static Memory blank() {
-        return new Memory(
+    static GroupHistory blank() {
+        return new GroupHistory(
                 List.of(),
                 Instant.MIN,
                 Instant.MIN,
@@ -50,10 +50,10 @@ record Memory(
                 Map.of(),
                 Placements.NONE,
                 Optional.empty(),
-                PeriodicMemory.blank());
+                PendingChanges.blank());
     }
 
-    Memory withScan(Group group, Instant at) {
+    GroupHistory withScan(Group group, Instant at) {
         if (at.equals(groupScannedAt)) {
             return this;
         }
@@ -61,7 +61,7 @@ record Memory(
                 .map(instance -> new Listed(instance.id(), instance.address(), instance.expected()))
                 .toList();
         boolean same = groupScans > 0 && seen.equals(listed);
-        return new Memory(
+        return new GroupHistory(
                 seen,
                 same ? groupSince : at,
                 at,
@@ -69,48 +69,49 @@ record Memory(
                 sightings,
                 placements,
                 clusterSeen,
-                periodic);
+                pending);
     }
 
     /**
      * Starts the time again, because an etcd with data may run. A machine that refuses connections now may just be
      * booting.
      */
-    Memory notQuiet() {
-        return new Memory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, periodic);
+    GroupHistory notQuiet() {
+        return new GroupHistory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
-    Memory withoutProofs(Set<MemberId> members) {
+    GroupHistory withoutProofs(Set<MemberId> members) {
         Map<MemberId, Sighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, periodic);
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
-    Memory withReads(Map<MemberId, Sighting> reads) {
+    GroupHistory withReads(Map<MemberId, Sighting> reads) {
         Map<MemberId, Sighting> seen = new HashMap<>(reads);
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, periodic);
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
     }
 
-    Memory withClusters(Set<ClusterId> seen) {
+    GroupHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, periodic);
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
     }
 
     /** Begins with the placements that an earlier process has stored, unless this one knows some. */
-    Memory orStored(Placements stored) {
+    GroupHistory orStored(Placements stored) {
         return placements.equals(Placements.NONE) ? with(stored) : this;
     }
 
-    Memory with(Placements known) {
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, periodic);
+    GroupHistory with(Placements known) {
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
     }
 
-    Memory with(PeriodicMemory known) {
-        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
+    GroupHistory with(PendingChanges known) {
+        return new GroupHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
     }
 }
