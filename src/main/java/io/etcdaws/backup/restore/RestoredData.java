@@ -8,10 +8,14 @@ import io.etcdaws.backup.rules.course.RequestedData;
 import io.etcdaws.backup.rules.course.RestoreRecord;
 import io.etcdaws.backup.rules.course.Traces;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.OldDatabases;
@@ -38,6 +42,9 @@ import java.util.zip.CRC32;
 
 /** etcd's data on this node while a snapshot is restored: the new data is made beside the old, so that only renames are left. */
 final class RestoredData {
+    static final Problem NO_PROCESS = Problem.of(Wording.of("cannot find the process of etcd; stop etcd on this node, ")
+            .plus(Rerun.THEN));
+
     /** Not directly below the data directory: there a member's directory would count as etcd's. */
     private static final String WORK = "restoring";
 
@@ -75,8 +82,9 @@ final class RestoredData {
         if (!owner.equals(user)) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
-                    "the data directory " + directory + " belongs to " + owner + "; run this command as " + owner
-                            + ", not as " + user);
+                    Wording.of("the data directory " + directory + " belongs to " + owner + "; ")
+                            .plus(new Rerun("run this command", "run periodic mode"))
+                            .plus(" as " + owner + ", not as " + user));
         }
     }
 
@@ -210,8 +218,7 @@ final class RestoredData {
             return record;
         }
         if (!etcdData.endEtcd()) {
-            throw new IOException(
-                    "cannot find the process of etcd; stop etcd on this node, then run the command again");
+            throw new IoProblem(NO_PROCESS);
         }
         // If only a separate log is left, an interrupted run has renamed the rest.
         boolean isRenamed = !Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS);

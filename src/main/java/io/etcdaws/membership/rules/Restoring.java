@@ -248,10 +248,11 @@ public final class Restoring {
                 underWay.filter(restore -> !repeated && observation.group().mayReturn(restore.on()));
         if (other.isPresent()) {
             InstanceId on = other.get().on();
-            return Optional.of(refuse(
-                    "let it finish, or run the command again on " + on
-                            + ". If that instance is lost, terminate it first",
-                    "another restore is under way on " + on));
+            String ifLost = ". If that instance is lost, terminate it first";
+            Fix fix = UnfinishedRestore.adviceIfUnattended(observation)
+                    .map(it -> Fix.of("let it finish" + ifLost).then(it))
+                    .orElseGet(() -> Fix.of("let it finish, or run the command again on " + on + ifLost));
+            return Optional.of(new Refuse(fix, Rule.RESTORE_SNAPSHOT.because("another restore is under way on " + on)));
         }
         FoundClusters found = observation.clusters();
         List<String> outside = membersOutside(observation);

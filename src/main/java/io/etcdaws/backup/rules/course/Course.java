@@ -5,6 +5,7 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -14,6 +15,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.AddOption;
 import io.etcdaws.model.advice.Wording.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -117,13 +119,22 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         if (call.replace()) {
             return Optional.empty();
         }
-        return Optional.of(new NextStep.Refuse(Problem.of(
-                same
-                        ? call.source()
-                                + " has changed since its restore was interrupted. Add --replace to restore its new content"
-                        : "a restore of " + earlier.exact()
-                                + " was interrupted on this node. Run that command again to finish it,"
-                                + " or add --replace to restore " + request.exact() + " instead")));
+        return Optional.of(new NextStep.Refuse(same ? sourceHasChanged() : otherWasInterrupted(earlier, seen)));
+    }
+
+    private Problem sourceHasChanged() {
+        return Problem.of(Wording.of(call.source() + " has changed since its restore was interrupted")
+                .plus(new AddOption(". Add --replace to restore its new content")));
+    }
+
+    private Problem otherWasInterrupted(RequestedData earlier, Observation seen) {
+        Wording interrupted = Wording.of("a restore of " + earlier.exact() + " was interrupted on this node");
+        String instead = " --replace to restore " + request.exact() + " instead";
+        return UnfinishedRestore.adviceIfUnattended(seen)
+                .map(fix -> new Problem(interrupted.plus(new AddOption(". Add" + instead)), fix))
+                .orElseGet(() -> Problem.of(interrupted
+                        .plus(". Run that command again to finish it")
+                        .plus(new AddOption(", or add" + instead))));
     }
 
     private Optional<NextStep> byTag(NextStep.Resume resume, Observation seen) {
@@ -254,9 +265,12 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
             return new NextStep.ClaimAgain(
                     claim, new NextStep.Wait("the automatic recovery on " + on + " to give way"));
         }
+        String ends = "another restore has begun on " + on + ", so this one ends";
         return answers.start().givesWayAfter(answers.count(), answers.waited(), timeout)
-                ? new NextStep.Refuse(Problem.of("another restore has begun on " + on
-                        + ", so this one ends. If that one was interrupted, run its command again there"))
+                ? new NextStep.Refuse(UnfinishedRestore.adviceIfUnattended(seen)
+                        .map(fix -> new Problem(ends, fix))
+                        .orElseGet(
+                                () -> Problem.of(ends + ". If that one was interrupted, run its command again there")))
                 : new NextStep.Wait("the group to choose between this restore and the one on " + on);
     }
 
@@ -270,9 +284,8 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         }
         Optional<ClusterId> serving = ClusterFinder.findApartFromAlarm(seen).serving();
         Problem why = serving.isPresent()
-                ? Problem.of(
-                        "this restore was cancelled, because the group's cluster serves with quorum. To go back in time and lose all"
-                                + " later writes, add --replace")
+                ? Problem.of(Wording.of("this restore was cancelled, because the group's cluster serves with quorum")
+                        .plus(new AddOption(". To go back in time and lose all later writes, add --replace")))
                 : new Problem(
                         "this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
                                 + " but another node may have seen one. Only --replace restores over such a cluster",

@@ -29,6 +29,15 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                 .map(restore -> new UnfinishedRestore(restore, seen));
     }
 
+    /** Takes the place of the advice to repeat a command, if it may be a restore that nobody has typed. */
+    public static Optional<Fix> adviceIfUnattended(Observation seen) {
+        return seen.tag()
+                .flatMap(ClusterTag::restore)
+                .map(restore -> new UnfinishedRestore(restore, seen))
+                .filter(it -> it.isAutomatic() || it.mayBeBootstrap())
+                .map(any -> Fix.of("see how that restore goes on", OwnCommand.STATUS));
+    }
+
     /** Whether its instance is gone, so that it can never finish. */
     public boolean isAbandoned() {
         return !seen.group().mayReturn(restore.on());

@@ -1,0 +1,135 @@
+package io.etcdaws.backup.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.course.Answers;
+import io.etcdaws.backup.rules.course.Claim;
+import io.etcdaws.backup.rules.course.Course;
+import io.etcdaws.backup.rules.course.NextStep;
+import io.etcdaws.backup.rules.course.RequestedData;
+import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.course.Traces;
+import io.etcdaws.backup.rules.recovery.RecoveryNews;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Recovery;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restore that nobody has typed has no command to repeat, and none to add an option to. */
+class UnattendedAdviceTest extends RestoreFixture {
+    private static final RequestedData LATEST = new RequestedData("latest", "latest", Optional.empty());
+    private static final Course COURSE = new Course(RestoreCall.of("latest"), LATEST, Duration.ZERO);
+    private static final RestoreRecord RECORD = new RestoreRecord(
+            new ClusterId(0xc2),
+            Optional.empty(),
+            Optional.of(LATEST),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            new RestoreRecord.Claiming());
+    private static final Optional<Recovery> RECOVERY =
+            Optional.of(new Recovery(Instant.EPOCH, Recovery.Source.BACKUP, 1, Instant.EPOCH, Instant.EPOCH));
+
+    @Test
+    void theRecoveryTriesAgainIfItCannotStopEtcd() {
+        assertEndsWith("stop etcd on this node, then run this command again", RestoredData.NO_PROCESS);
+        assertEndsWith(
+                "stop etcd on this node, then let the recovery try again", RecoveryNews.waits(RestoredData.NO_PROCESS));
+    }
+
+    @Test
+    void theRecoveryTriesAgainIfANodeKeepsItsData() {
+        fake.othersConfirm = false;
+        Problem failure = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false))
+                .problem();
+
+        assertEndsWith("Then run this command again", failure);
+        assertEndsWith("Then let the recovery try again", RecoveryNews.waits(failure));
+    }
+
+    @Test
+    void theFirstRestoreDoesNotSayThatSetupHasChangedNothing() {
+        Problem failure = assertThrows(
+                        CommandFailed.class, () -> GroupWatch.requireUnchanged(Optional.of("it is late")))
+                .problem();
+
+        assertEndsWith("it is late. Nothing more was done. Run this command again", FirstRestore.reworded(failure));
+        assertEndsWith("it is late. Nothing was changed. The recovery tries again", RecoveryNews.waits(failure));
+    }
+
+    @Test
+    void onlyATypedRestoreAdvisesToReplaceAClusterThatServesAgain() {
+        Observation serving = Scene.running("a")
+                .data("member 1 of c1")
+                .nodes("a leader", "b voter", "c voter")
+                .observation();
+        Problem failure = ((NextStep.Cancel) next(Restoring.Start.Kind.CANCELLED, serving)).why();
+
+        assertEndsWith("add --replace", failure);
+        assertEndsWith("serves with quorum", RecoveryNews.waits(failure));
+        assertEndsWith("serves with quorum", FirstRestore.reworded(failure));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nobodyIsToldToRepeatARecoveryOrFirstRestoreOfAnotherNode(boolean recovers) {
+        Observation seen = restoringOn("i-0000000b", recovers);
+
+        assertAdvisesStatus(Restoring.mayBegin(seen, false).orElseThrow().problem());
+        assertAdvisesStatus(((NextStep.Refuse) next(Restoring.Start.Kind.OVERTAKEN, seen)).why());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nobodyIsToldToRepeatAnInterruptedRecoveryOrFirstRestore(boolean recovers) {
+        Course other = new Course(
+                RestoreCall.of("/file"), new RequestedData("/file", "/file", Optional.empty()), Duration.ZERO);
+        Traces disk = new Traces(
+                Optional.of(RECORD), false, Optional.of(RECORD.cluster()), Optional.empty(), Optional.empty());
+
+        assertAdvisesStatus(
+                ((NextStep.Refuse) other.first(disk, restoringOn("i-0000000a", recovers), Duration.ZERO)).why());
+    }
+
+    private static Observation restoringOn(String instance, boolean recovers) {
+        String first = "restoring c2 on " + instance;
+        ClusterTag recovery =
+                ClusterTag.parse(first + " replaces c1 data:latest").withRecovery(RECOVERY);
+        return Scene.of("a")
+                .nodes("a not-serving")
+                .instances("b")
+                .tag(recovers ? recovery.toString() : first)
+                .observation();
+    }
+
+    private static NextStep next(Restoring.Start.Kind kind, Observation seen) {
+        Answers answers = Answers.first(new Restoring.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
+        return COURSE.next(
+                RECORD, new Claim(Optional.empty(), Optional.empty(), RECOVERY), Optional.empty(), answers, seen);
+    }
+
+    private static void assertAdvisesStatus(Problem problem) {
+        assertFalse(problem.toString().contains("command again"), problem::toString);
+        assertEquals(List.of(OwnCommand.STATUS), problem.fix().commands());
+    }
+
+    private static void assertEndsWith(String end, Problem problem) {
+        assertTrue(problem.toString().endsWith(end), problem::toString);
+    }
+}
