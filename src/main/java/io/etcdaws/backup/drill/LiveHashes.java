@@ -35,6 +35,7 @@ final class LiveHashes {
     private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
     private final List<String> obstacles = new ArrayList<>();
+    private boolean metCompaction;
 
     /** Asks the members, and blocks. */
     LiveHashes(Comparer comparer, Observation seen, Snapshot snapshot, long revision) {
@@ -59,7 +60,8 @@ final class LiveHashes {
         try {
             hashes.put(member, hash.get());
         } catch (EtcdException e) {
-            if (Comparer.isCompacted(e)) {
+            if (e.isCompacted()) {
+                metCompaction = true;
                 obstacles.add(COMPACTED);
             } else {
                 failures.add(member + " gives no hash: " + e.getMessage());
@@ -89,14 +91,15 @@ final class LiveHashes {
         }
         Set<String> causes = new LinkedHashSet<>(failures);
         causes.addAll(obstacles);
-        if (agreeing.size() < hashes.size()) {
+        boolean compacted = metCompaction || agreeing.size() < hashes.size();
+        if (compacted) {
             causes.add(COMPACTED);
         }
         String text = done + ", but no other member could confirm its keys: " + String.join("; ", causes);
         if (!failures.isEmpty()) {
             throw new IOException(text);
         }
-        throw new Drill.NotCompared(text, causes.contains(COMPACTED) ? FOR_NEW_SNAPSHOT : Fix.NONE);
+        throw new Drill.NotCompared(text, compacted ? FOR_NEW_SNAPSHOT : Fix.NONE);
     }
 
     private List<Member> comparable(KeysHash restored, boolean equal) {

@@ -124,7 +124,7 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         try {
             hash = awaitHash(of, revision, MaintenanceClient.LONGEST_CALL);
         } catch (EtcdException e) {
-            if (!isCompacted(e)) {
+            if (!e.isCompacted()) {
                 throw e;
             }
             return ifStillAt(of, revision).orElseThrow(() -> e);
@@ -140,17 +140,12 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         return Optional.of(ask(of, PRESENT, MaintenanceClient.LONGEST_CALL)).filter(it -> it.revision() == revision);
     }
 
-    public static boolean isCompacted(EtcdException failure) {
-        return failure.detail().contains("required revision has been compacted");
-    }
-
     private KeysHash awaitHash(Endpoint of, long revision, Duration limit) {
         EtcdException.await(client.preload(of, limit));
         return Retry.after(Collections.nCopies(WAITS_FOR_REVISION, PAUSE))
                 .call(
                         () -> ask(of, revision, limit),
-                        e -> e instanceof EtcdException refusal
-                                && refusal.detail().contains("required revision is a future revision"));
+                        e -> e instanceof EtcdException refusal && refusal.isFutureRevision());
     }
 
     private KeysHash ask(Endpoint of, long revision, Duration limit) {
@@ -169,6 +164,9 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
 
         /** What the members after the first are asked for. */
         private long revision = PRESENT;
+
+        /** Whether a member had compacted that revision in the last attempt. */
+        private boolean metCompaction;
 
         Reader(Observation seen, ClusterView view, List<Member> order) {
             this.seen = seen;
@@ -196,8 +194,8 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
             return hashes.showsDifference() ? confirmed(hashes) : hashes;
         }
 
-        private static boolean wasOvertaken(Comparison hashes) {
-            return !hashes.isAtOnePoint() || hashes.unread().containsValue(COMPACTED);
+        private boolean wasOvertaken(Comparison hashes) {
+            return !hashes.isAtOnePoint() || metCompaction;
         }
 
         private Comparison hashes(boolean majorityIsEnough) {
@@ -208,11 +206,13 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
                     .forEach(voter ->
                             unread.put(voter, "it " + view.stateOf(voter).describe()));
             revision = PRESENT;
+            metCompaction = false;
             for (Member member : order) {
                 try {
                     readings.add(readings.isEmpty() ? firstHash(member) : hash(member));
                 } catch (EtcdException e) {
-                    unread.put(member, isCompacted(e) ? COMPACTED : e.detail());
+                    metCompaction |= e.isCompacted();
+                    unread.put(member, e.isCompacted() ? COMPACTED : e.detail());
                 }
                 if (majorityIsEnough && new Comparison(view.voters(), readings, unread).isUnanimous()) {
                     break;

@@ -74,6 +74,16 @@ public final class EtcdException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
+    /** Whether the call has asked for a revision that etcd no longer has. */
+    public boolean isCompacted() {
+        return detail().contains("required revision has been compacted");
+    }
+
+    /** Whether the call has asked for a revision that the member has not reached yet. */
+    public boolean isFutureRevision() {
+        return detail().contains("required revision is a future revision");
+    }
+
     /** If the wait is cancelled, a stream that the call still opens is closed. */
     public static <T> T await(CompletionStage<T> call) {
         try {

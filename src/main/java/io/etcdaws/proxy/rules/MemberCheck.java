@@ -34,7 +34,7 @@ enum MemberCheck {
             ASK meth POST uri /v3/cluster/member/list hdr Grpc-Metadata-Hasleader true body {}
             http-check expect on-error "it is a learner" ! string "not supported for learner"
             http-check expect on-error "it has no quorum" ! string "etcdserver: no leader"
-            http-check expect on-error "it does not answer" ! status 502-504
+            http-check expect on-error "NO_ANSWER" ! status 502-504
             http-check set-var(proc.seen_alive) srv_id,or(proc.seen_alive)
             default-server check inter 250ms fall 1 rise 1
             """),
@@ -45,7 +45,7 @@ enum MemberCheck {
             option httpchk
             timeout check 2500ms
             ASK meth GET uri /health?exclude=NOSPACE&serializable=true
-            http-check expect on-error "it does not answer" string health
+            http-check expect on-error "NO_ANSWER" string health
             default-server check inter 250ms fall 1 rise 1
             """),
 
@@ -61,6 +61,9 @@ enum MemberCheck {
 
     /** A member that fails one of these can lose its connections. */
     static final List<MemberCheck> VITAL = List.of(ALIVE, UNBLOCKED, READS);
+
+    /** HAProxy reports only this text of a failed rule, also with the configuration of an earlier release. So it must not change. */
+    static final String NO_ANSWER = "it does not answer";
 
     private static final String ASK = """
             http-check connect addr abns@etcd-aws-relay port 1
@@ -81,6 +84,9 @@ enum MemberCheck {
     /** The section of the configuration, without its servers. */
     String section(String security) {
         return "backend " + backend + "\n"
-                + rules.replace("ASK", ASK).replace(" SECURITY", security).indent(2);
+                + rules.replace("ASK", ASK)
+                        .replace("NO_ANSWER", NO_ANSWER)
+                        .replace(" SECURITY", security)
+                        .indent(2);
     }
 }

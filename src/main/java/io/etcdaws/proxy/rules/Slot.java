@@ -37,6 +37,19 @@ public record Slot(
             return cells.get(index);
         }
 
+        /** An asterisk means that the next check is under way. */
+        String checkStatus() {
+            return get("check_status").replace("* ", "");
+        }
+
+        boolean isUnanswered() {
+            return switch (checkStatus()) {
+                case "L6TOUT", "L7TOUT" -> true;
+                case "L4CON", "L4TOUT", "L6RSP", "L7OK" -> false;
+                default -> get("last_chk").startsWith(MemberCheck.NO_ANSWER);
+            };
+        }
+
         boolean isDown() {
             return get("status").startsWith("DOWN");
         }
@@ -89,15 +102,11 @@ public record Slot(
 
     /** Only the prompt check connects by itself, so it knows better why a member does not answer. */
     private static String whyFailed(Row vital, Row prompt) {
-        String reason = whyFailed(vital);
-        return reason.startsWith("it does not answer") && prompt.get("status").equals("DOWN")
-                ? whyFailed(prompt)
-                : reason;
+        return whyFailed(vital.isUnanswered() && prompt.get("status").equals("DOWN") ? prompt : vital);
     }
 
-    /** An asterisk means that the next check is under way. */
     private static String whyFailed(Row check) {
-        return switch (check.get("check_status").replace("* ", "")) {
+        return switch (check.checkStatus()) {
             case "L4CON" -> "the connection is refused or has no route";
             case "L4TOUT" -> "it cannot be reached";
             case "L6RSP" -> "the TLS handshake fails";

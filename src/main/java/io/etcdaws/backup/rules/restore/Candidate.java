@@ -20,8 +20,10 @@ import java.util.Optional;
  * @param name what the operator types to restore it: a snapshot's id, an instance's id, or a path
  * @param description what it is, for people
  * @param members those of its cluster, as far as they are known
+ * @param own whether it is the data of this node's member
  */
-public record Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members)
+public record Candidate(
+        String name, String description, Kind kind, DataVersion version, List<KnownMember> members, boolean own)
         implements Finding {
     private static final String WITH_CHANGES = "+changes";
     private static final String OWN = "this node's own data";
@@ -75,6 +77,11 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         members = List.copyOf(members);
     }
 
+    /** For other data than that of this node's member. */
+    public Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members) {
+        this(name, description, kind, version, members, false);
+    }
+
     /** The data of an etcd that has reported its revision. One that etcd has found to be corrupt is never fetched. */
     public static Candidate running(InstanceId on, PeerState.MemberWithData member, long revision, Observation seen) {
         // A learner refuses the calls for a snapshot. Its file can be copied while no cluster serves.
@@ -90,12 +97,13 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
                 member.members().stream()
                         .filter(it -> !it.peerUrls().isEmpty())
                         .map(KnownMember::of)
-                        .toList());
+                        .toList(),
+                own);
     }
 
     /** This node's data as its file shows it, because etcd is stopped or does not answer. */
     public static Candidate ownDatabase(String path, DataVersion version) {
-        return new Candidate(path, OWN, Kind.DATABASE, version, List.of());
+        return new Candidate(path, OWN, Kind.DATABASE, version, List.of(), true);
     }
 
     /** This snapshot as data that was found at the URL of a group. Its members may serve on: a copy of their data does not replace them. */
@@ -105,13 +113,13 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
 
     /** This data under a name that no snapshot of the group has, although the data may be a copy of one. */
     public Candidate namedBy(String url) {
-        return new Candidate(url, description, kind, version, members);
+        return new Candidate(url, description, kind, version, members, own);
     }
 
     /** This data with the revision that was read from its file. */
     public Candidate at(long revision) {
         return new Candidate(
-                name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members);
+                name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members, own);
     }
 
     /** This snapshot with the recorded changes up to a revision, which was seen at that time. */
@@ -131,7 +139,7 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
 
     /** Whether it is the file of this node's member, and no data that was set aside. */
     public boolean isOwnDatabase() {
-        return kind == Kind.DATABASE && description.equals(OWN);
+        return kind == Kind.DATABASE && own;
     }
 
     /** Follows "because", for data that is suspect. */

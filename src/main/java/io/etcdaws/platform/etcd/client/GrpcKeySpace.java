@@ -71,7 +71,7 @@ public final class GrpcKeySpace implements KeySpace {
             try {
                 page = range(request, answer -> readPage(answer, listener));
             } catch (EtcdException e) {
-                if (e.detail().contains("required revision has been compacted")) {
+                if (e.isCompacted()) {
                     throw new Compacted(revision);
                 }
                 throw e;
