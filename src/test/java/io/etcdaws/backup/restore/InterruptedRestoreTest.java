@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +153,20 @@ class InterruptedRestoreTest extends RestoreFixture {
         restore(snapshot.toString(), true);
 
         assertTrue(fake.said.startsWith("Data to restore: " + snapshot), fake.said);
+    }
+
+    @Test
+    void printsThePhrasesAtWhichTheOldRestoreScriptStartsEtcd() throws Exception {
+        List<String> phrases = Pattern.compile("\\$line == \\*\"(.+?)\"")
+                .matcher(Files.readString(Path.of("scripts/node/restore")))
+                .results()
+                .map(it -> it.group(1))
+                .toList();
+        fake.unitRuns = false;
+
+        assertThrows(CommandFailed.class, () -> restore("latest", false));
+
+        assertEquals(2, phrases.stream().filter(fake.said::contains).count(), fake.said);
     }
 
     @Test
