@@ -56,10 +56,12 @@
     <!-- Set to true to run only the integration tests. -->
     <surefire.skip>${maven.test.skip}</surefire.skip>
     <maven.test.skip>false</maven.test.skip>
+    <!-- The jar lacks these, so tests must not find them either. -->
+    <maven.test.dependency.excludes>software.amazon.awssdk:netty-nio-client,software.amazon.awssdk:apache5-client</maven.test.dependency.excludes>
     <!-- Unit tests with these tags run only in scripts/test with all tests, or if they are named. -->
     <excludedGroups>slow,root</excludedGroups>
     <!-- The tags of the integration tests that run; empty for all. These need nothing but an etcd on the PATH. -->
-    <it.groups>capability &amp; !s3-server</it.groups>
+    <it.groups>capability &amp; !s3-server &amp; !jsdom</it.groups>
     <!-- How many classes of integration tests run side by side. -->
     <it.forks>3</it.forks>
 
@@ -107,6 +109,31 @@
         <artifactId>config</artifactId>
         <version>${typesafe.config.version}</version>
       </dependency>
+      <!-- Each service of the SDK brings these HTTP clients. PekkoSdkHttpClient replaces them, so this scope keeps them out of the jar. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>netty-nio-client</artifactId>
+        <version>${aws.sdk.version}</version>
+        <scope>provided</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
+        <version>${aws.sdk.version}</version>
+        <scope>provided</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -131,165 +158,54 @@
       <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
       <version>${pekko.http.version}</version>
     </dependency>
-    <!-- aws.PekkoSdkHttpClient replaces the SDK's HTTP clients, so that there is only one HTTP stack. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>autoscaling</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>cloudformation</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>cloudwatch</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>cloudwatchlogs</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>ec2</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>secretsmanager</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>ssm</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- The credentials chain loads this at run time, for profile roles and web identities. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
       <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- It loads these two only for a profile with single sign-on. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sso</artifactId>
       <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>ssooidc</artifactId>
       <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe</groupId>
@@ -442,9 +358,8 @@
                 <dependencyConvergence/>
                 <bannedDependencies>
                   <excludes>
-                    <exclude>software.amazon.awssdk:netty-nio-client</exclude>
-                    <exclude>software.amazon.awssdk:apache-client</exclude>
-                    <exclude>software.amazon.awssdk:apache5-client</exclude>
+                    <exclude>io.netty:*</exclude>
+                    <exclude>org.apache.httpcomponents*:*</exclude>
                     <exclude>net.jqwik:*</exclude>
                     <exclude>org.mockito:*</exclude>
                   </excludes>
@@ -641,13 +556,7 @@
                 </exec>
                 <java classname="proguard.ProGuard" classpathref="maven.plugin.classpath" fork="true" failonerror="true" maxmemory="1500m">
                   <jvmarg line="-XX:+UseSerialGC -Xms1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"/>
-                  <!-- S3's client sets options of any request, so ProGuard would keep all calls of each service, 700 for EC2 alone. This leaves out those that are not used. -->
-                  <arg value="-injars"/>
-                  <arg value="${project.build.directory}/whole.jar(software/amazon/awssdk/services/ec2/model/Ec2Re*,software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,software/amazon/awssdk/services/ec2/model/*SpecificationRe*,software/amazon/awssdk/services/ec2/model/EnaSrd*,software/amazon/awssdk/services/ec2/model/*OptionsRe*,software/amazon/awssdk/services/ec2/model/OperatorRe*,software/amazon/awssdk/services/ec2/model/CapacityReservationTargetRe*,!software/amazon/awssdk/services/ec2/model/*Request*,!software/amazon/awssdk/services/ec2/model/*Response*,software/amazon/awssdk/services/ssm/model/SsmRe*,software/amazon/awssdk/services/ssm/model/GetParameterRe*,!software/amazon/awssdk/services/ssm/model/*Request*,!software/amazon/awssdk/services/ssm/model/*Response*,software/amazon/awssdk/services/cloudwatch/model/CloudWatchRe*,software/amazon/awssdk/services/cloudwatch/model/PutMetricDataRe*,software/amazon/awssdk/services/cloudwatchlogs/model/CloudWatchLogsRe*,software/amazon/awssdk/services/cloudwatchlogs/model/CreateLogStreamRe*,software/amazon/awssdk/services/cloudwatchlogs/model/PutLogEventsRe*,!software/amazon/awssdk/services/cloudwatch*/model/*Request.class,!software/amazon/awssdk/services/cloudwatch*/model/*Request$*,!software/amazon/awssdk/services/cloudwatch*/model/*Response.class,!software/amazon/awssdk/services/cloudwatch*/model/*Response$*,software/amazon/awssdk/services/cloudformation/model/CloudFormationRe*,software/amazon/awssdk/services/cloudformation/model/SignalResourceRe*,!software/amazon/awssdk/services/cloudformation/model/*Request.class,!software/amazon/awssdk/services/cloudformation/model/*Request$*,!software/amazon/awssdk/services/cloudformation/model/*Response*,**)"/>
-                  <arg value="-outjars"/>
-                  <arg file="${project.build.directory}/shrunk.jar"/>
-                  <arg value="-libraryjars"/>
-                  <arg value="${project.build.directory}/java/java.base:${project.build.directory}/java/java.logging:${project.build.directory}/java/java.management:${project.build.directory}/java/java.naming:${project.build.directory}/java/java.xml:${project.build.directory}/java/jdk.unsupported(!module-info.class)"/>
+                  <sysproperty key="target" value="${project.build.directory}"/>
                   <arg value="@${project.basedir}/src/main/packaging/keep.pro"/>
                 </java>
                 <!-- Rewrites the lambdas that a class archive cannot hold. -->

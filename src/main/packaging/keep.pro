@@ -4,6 +4,48 @@
 # The integration tests run the packed jar, so they detect missing classes. PackedJarIT also looks for every class that
 # the jar's configuration names, and verifies all classes in the jar.
 
+# S3's client sets options of any request, so ProGuard would keep all calls of each service, 700 for EC2 alone. This filter leaves out
+# the calls that are not used. The first pattern that matches counts. The build sets the property "target".
+-injars <target>/whole.jar(
+    software/amazon/awssdk/services/ec2/model/Ec2Re*,
+    software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,
+    software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,
+    software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,
+    software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,
+    software/amazon/awssdk/services/ec2/model/*SpecificationRe*,
+    software/amazon/awssdk/services/ec2/model/EnaSrd*,
+    software/amazon/awssdk/services/ec2/model/*OptionsRe*,
+    software/amazon/awssdk/services/ec2/model/OperatorRe*,
+    software/amazon/awssdk/services/ec2/model/CapacityReservationTargetRe*,
+    !software/amazon/awssdk/services/ec2/model/*Request*,
+    !software/amazon/awssdk/services/ec2/model/*Response*,
+    software/amazon/awssdk/services/ssm/model/SsmRe*,
+    software/amazon/awssdk/services/ssm/model/GetParameterRe*,
+    !software/amazon/awssdk/services/ssm/model/*Request*,
+    !software/amazon/awssdk/services/ssm/model/*Response*,
+    software/amazon/awssdk/services/cloudwatch/model/CloudWatchRe*,
+    software/amazon/awssdk/services/cloudwatch/model/PutMetricDataRe*,
+    software/amazon/awssdk/services/cloudwatchlogs/model/CloudWatchLogsRe*,
+    software/amazon/awssdk/services/cloudwatchlogs/model/CreateLogStreamRe*,
+    software/amazon/awssdk/services/cloudwatchlogs/model/PutLogEventsRe*,
+    !software/amazon/awssdk/services/cloudwatch*/model/*Request.class,
+    !software/amazon/awssdk/services/cloudwatch*/model/*Request$*,
+    !software/amazon/awssdk/services/cloudwatch*/model/*Response.class,
+    !software/amazon/awssdk/services/cloudwatch*/model/*Response$*,
+    software/amazon/awssdk/services/cloudformation/model/CloudFormationRe*,
+    software/amazon/awssdk/services/cloudformation/model/SignalResourceRe*,
+    !software/amazon/awssdk/services/cloudformation/model/*Request.class,
+    !software/amazon/awssdk/services/cloudformation/model/*Request$*,
+    !software/amazon/awssdk/services/cloudformation/model/*Response*,
+    **)
+-outjars <target>/shrunk.jar
+-libraryjars <target>/java/java.base(!module-info.class)
+-libraryjars <target>/java/java.logging(!module-info.class)
+-libraryjars <target>/java/java.management(!module-info.class)
+-libraryjars <target>/java/java.naming(!module-info.class)
+-libraryjars <target>/java/java.xml(!module-info.class)
+-libraryjars <target>/java/jdk.unsupported(!module-info.class)
+
 -dontobfuscate
 -dontoptimize
 -keepattributes *
