@@ -2,4 +2,8 @@
 const js = require("@eslint/js");
 const globals = require("globals");
 
-module.exports = [js.configs.recommended, { files: ["src/main/resources/**"], languageOptions: { globals: globals.browser } }];
+module.exports = [
+  js.configs.recommended,
+  { files: ["src/main/resources/**"], languageOptions: { globals: globals.browser } },
+  { files: ["src/test/resources/**"], languageOptions: { globals: globals.node } },
+];
