@@ -34,4 +34,4 @@ jobs:
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: scripts/test ${{ inputs.all && '--all' || '' }}
+      - run: scripts/test ${{ inputs.all && '--all' || '--with-linters' }}

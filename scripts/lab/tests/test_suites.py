@@ -8,12 +8,13 @@ import unittest
 from pathlib import Path
 
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
-from tools.suites import ALL, COMMIT
+from tools.suites import ALL, COMMIT, LINTERS
 
 SUITES = """from tools.suite import Suite
 def preparation(suites): return [Suite("build", "./build", after=())]
 def suite(name, *features): return Suite(name, f"echo {name} >>ran; ./{name}", features, after=("build",))
 COMMIT = [suite("fast")]
+LINTERS = [suite("lint")]
 ALL = [suite("restore", "backup"), suite("undo", "backup"), suite("join", "membership"), *COMMIT]
 """
 PYTHON_TESTS = """import unittest
@@ -62,6 +63,13 @@ class RunTest(DirectoryTest):
         self.stub("fast", "seq 1000; python3 -m unittest small.SmallTest.test_passes; echo '[INFO] Tests run: 1233, Failures: 0, Errors: 0, Skipped: 0'")
         self.assertEqual(["fast"], self.ran())
         self.assertRegex(self.said, r"\ATesting .*\n.* 1/2  build +passed.*\n.* 2/2  fast +passed in +0:\d\d, 1,234 tests\nPassed in 0:\d\d\.\n\Z")
+
+    def test_ciRunsTheTestsAndFailsWithALinter(self):
+        self.stub("lint", "exit 1")
+        self.assertEqual(["fast"], self.ran())
+        (self.directory / "scripts/test").symlink_to(self.command)
+        self.command = write(self.directory / ".ci/run", (ROOT / ".ci/run").read_text(), 0o755)
+        self.assertEqual(["fast", "lint"], self.ran(code=1))
 
     def test_theRunOfACommitNeitherKeepsNorLeavesAResult(self):
         self.ran()
@@ -150,4 +158,4 @@ class TableTest(unittest.TestCase):
         self.assertCountEqual(jobs, [job for job in jobs for name in names if job == name or job.startswith(f"{name}_")])
 
     def test_theSuitesOfACommitNeedNoRoot(self):
-        self.assertEqual([], [suite.name for suite in COMMIT if suite.needs_root])
+        self.assertEqual([], [suite.name for suite in COMMIT + LINTERS if suite.needs_root])

@@ -12,7 +12,7 @@ from typing import NoReturn
 
 from tools import logs, processes
 from tools.suite import Suite
-from tools.suites import ALL, COMMIT, preparation
+from tools.suites import ALL, COMMIT, LINTERS, preparation
 
 LOGS = Path("target/test-logs")
 # With more suites than processors, the timeouts of the program expire.
@@ -150,6 +150,8 @@ def chosen(option: str, names: tuple[str, ...]) -> list[Suite]:
         return named(names)
     if option == "--continue":
         return not_passed_yet()
+    if option == "--with-linters":
+        return [*LINTERS, *COMMIT]
     return ALL if option == "--all" else COMMIT
 
 
@@ -179,7 +181,7 @@ def run_to_the_end(run: Run) -> int:
 def main(option: str = "", *names: str) -> int:
     if option == "--list":
         for suite in ALL:
-            print(f"{suite.name:24} {'each commit' if suite in COMMIT else '':12} {' '.join(suite.features)}".rstrip())
+            print(f"{suite.name:24} {'each commit' if suite in COMMIT + LINTERS else '':12} {' '.join(suite.features)}".rstrip())
         return 0
     suites = chosen(option, names)
     if not suites:
@@ -191,7 +193,7 @@ def main(option: str = "", *names: str) -> int:
         for suite in ALL:
             result_of(suite).unlink(missing_ok=True)
     with tempfile.TemporaryDirectory(prefix="etcd-aws-test.") as scratch:
-        return run_to_the_end(Run(suites, Path(scratch), records_results=bool(option)))
+        return run_to_the_end(Run(suites, Path(scratch), records_results=option not in ("", "--with-linters")))
 
 
 if __name__ == "__main__":

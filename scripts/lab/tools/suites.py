@@ -72,10 +72,12 @@ SINGLE_TESTS = (
 COMMIT = [
     # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
     Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("-Dit.groups=capability -Dit.forks=2")),
-    # After the build, because two runs of Maven must not download the same file at once.
-    Suite("analysis", maven("-Panalysis test-compile"), after=("build",)),
     Suite("unit", unit_tests(), after=("build",)),
     Suite("scripts", python_tests(f"{FAST_JOBS} {SINGLE_TESTS}"), ("deploy",), after=("tools",)),
+]
+LINTERS = [
+    # After the build, because two runs of Maven must not download the same file at once.
+    Suite("analysis", maven("-Panalysis test-compile"), after=("build",)),
     Suite("lint", "scripts/lab/tools/lint", after=("tools",)),
 ]
 
@@ -102,7 +104,7 @@ ALL = [
     java("kubernetes", "backup", "KubernetesIT NamespaceIT", Tools.DEPLOY),
     java("kubernetes-evidence", "backup", "NamespaceEvidenceIT", Tools.DEPLOY),
     java("upgrades", "maintenance membership", "DiskSpaceIT EtcdUpgradeIT MixedReleasesIT UpgradeIT"),
-    java("status", "health node", "AdviceIT DoctorIT StatusIT AuthenticationIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
+    java("status", "health node", "AdviceIT DoctorIT PageIT StatusIT AuthenticationIT CertificatesIT CompanyAuthorityIT CompanyNetworkIT PackedJarIT"),
     java("first-hour", "sandbox", "FirstHourIT SandboxIT"),
     machines("machines-etcd-upgrade", "node maintenance", "runbooks_upgrade"),
     machines("machines-service", "node", "periodic_service periodic_template"),
@@ -127,5 +129,6 @@ ALL = [
     python("page", "health sandbox", "page monitoring sandbox"),
     Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),
     Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("build",)),
+    *LINTERS,
     *COMMIT,
 ]
