@@ -89,8 +89,9 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
         for (Path tree : trees.stream().filter(Files::exists).toList()) {
             host.programs()
                     .require("chown", "-hR", "etcd:etcd", Links.resolve(tree).toString());
-            host.programs().require("sync", "-f", tree.toString());
         }
+        String member = plan.derived().dataDirectory() + "/member";
+        host.machine().flush(member, plan.derived().logDirectory().orElse(member));
     }
 
     /** The command runs as etcd's user with the written settings, and so proves them once more. */
@@ -106,7 +107,7 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
 
     private void enableUnit() throws IOException {
         host.systemd().require("-q", "enable", Units.ETCD);
-        host.programs().require("sync", "-f", host.path(Layout.UNITS).toString());
+        host.machine().flush(Layout.UNITS);
     }
 
     /** The plan may be minutes old, and the command may run on several nodes at once. etcd hands its leadership over when it stops. */

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.takeover.Retreat;
 import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.platform.CommandFailed;
@@ -84,21 +85,30 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
 
     /** Returns in which state that leaves the node. */
     String goBack(Host.Cluster cluster) throws IOException {
-        if (isOn()) {
-            if (whyNotServing(Units.ETCD, cluster).isEmpty()) {
-                return "The member serves with the new settings, so they stay";
-            }
-            if (hasItsData()) {
-                host.say("going back to the old " + record.unit());
-                host.systemd().require("stop", Units.ETCD);
-            }
-            if (!hasItsData()) {
+        return isOn() ? retreat(cluster, false) : runOldUnit(cluster);
+    }
+
+    private String retreat(Host.Cluster cluster, boolean stopped) throws IOException {
+        return switch (Retreat.next(whyNotServing(Units.ETCD, cluster).isEmpty(), hasItsData(), stopped)) {
+            case KEEP_SERVING -> "The member serves with the new settings, so they stay";
+            case KEEP_NEW_SETTINGS -> {
                 start(Units.ETCD);
                 delete(UnfinishedTakeOver.FILE);
-                return "The member's data was replaced meanwhile. The new settings stay, because the old unit could form a second cluster";
+                yield "The member's data was replaced meanwhile. The new settings stay, because the old unit could form a second cluster";
             }
-            delete(TakenOverUnit.SWITCH);
-        }
+            case STOP_NEW_UNIT -> {
+                host.say("going back to the old " + record.unit());
+                host.systemd().require("stop", Units.ETCD);
+                yield retreat(cluster, true);
+            }
+            case START_OLD_UNIT -> {
+                delete(TakenOverUnit.SWITCH);
+                yield runOldUnit(cluster);
+            }
+        };
+    }
+
+    private String runOldUnit(Host.Cluster cluster) throws IOException {
         restoreOldUnit();
         return whyNotBack(record.unit(), cluster)
                 .map(why -> "The old " + record.unit() + " is in place, but " + why)

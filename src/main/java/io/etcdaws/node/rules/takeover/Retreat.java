@@ -1,0 +1,28 @@
+package io.etcdaws.node.rules.takeover;
+
+/** What a takeover does if it has failed after etcd was switched to the new settings. */
+public enum Retreat {
+    /** The member has come back after all. */
+    KEEP_SERVING,
+    /** The old unit could form a second cluster, because the data that it knows is gone. */
+    KEEP_NEW_SETTINGS,
+    /** Decide again afterwards, because the new unit can replace the data until it has stopped. */
+    STOP_NEW_UNIT,
+    START_OLD_UNIT;
+
+    /**
+     * The next step.
+     *
+     * @param hasItsData whether the data directory still has the member that was taken over
+     * @param stopped whether this run has stopped the new unit
+     */
+    public static Retreat next(boolean serves, boolean hasItsData, boolean stopped) {
+        if (serves) {
+            return KEEP_SERVING;
+        }
+        if (!hasItsData) {
+            return KEEP_NEW_SETTINGS;
+        }
+        return stopped ? START_OLD_UNIT : STOP_NEW_UNIT;
+    }
+}
