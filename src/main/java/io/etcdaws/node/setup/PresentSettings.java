@@ -3,11 +3,13 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingChanges;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,9 @@ record PresentSettings(Host host) {
         if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
             Host.refuse(changes.whyFatal(
                     search.read(directory.orElse(changes.dataDirectories().get(0)))));
+        }
+        if (Files.exists(host.path(TakenOverUnit.SWITCH))) {
+            Host.refuse(TakenOverUnit.whyFatal(changes));
         }
     }
 

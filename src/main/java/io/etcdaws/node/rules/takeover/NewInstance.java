@@ -20,10 +20,6 @@ import java.util.stream.Collectors;
  * @param needs what the instance must get from elsewhere, before that line runs
  */
 public record NewInstance(String command, List<String> needs) {
-    /** The peers file gives a new member its own. */
-    private static final String OF_THIS_NODE =
-            "ETCD_(LISTEN|ADVERTISE)_(PEER|CLIENT)_URLS|" + TakenOverUnit.PEERS_FILE_SETTING;
-
     public static NewInstance of(SetupOptions options, String etcdVersion) {
         List<String> words = new ArrayList<>(List.of(OwnCommand.PROGRAM, "setup"));
         Set<String> needs = new LinkedHashSet<>();
@@ -51,7 +47,7 @@ public record NewInstance(String command, List<String> needs) {
 
     /** A package starts an empty cluster in a directory below the usual one, and that data must not pass for a member's. */
     private static boolean isShared(String name, String value) {
-        return !name.matches(OF_THIS_NODE)
+        return !name.matches(TakenOverUnit.OF_THIS_MEMBER)
                 && !(name.endsWith("_DATA_DIR") && (value + "/").startsWith(Layout.DATA + "/"));
     }
 

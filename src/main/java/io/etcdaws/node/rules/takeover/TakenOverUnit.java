@@ -1,10 +1,14 @@
 package io.etcdaws.node.rules.takeover;
 
+import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Units;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +30,9 @@ public final class TakenOverUnit {
     static final String PEERS_FILE = Layout.STATE + "/etcd-peers";
 
     static final String PEERS_FILE_SETTING = "ETCD_AWS_PEERS_FILE_PATH";
+
+    /** A new instance does not get these settings, because its peers file has its own URLs. */
+    static final String OF_THIS_MEMBER = "ETCD_(LISTEN|ADVERTISE)_(PEER|CLIENT)_URLS|" + PEERS_FILE_SETTING;
 
     private static final String OF_THE_RUNTIME =
             "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|TRACEBACK)|GRPC_\\w+|SSL_CERT_(FILE|DIR)|TZ|(?i:(https?|no)_proxy)";
@@ -71,6 +78,18 @@ public final class TakenOverUnit {
                                 Layout.UNITS + "/" + Units.ETCD,
                                 "[Unit]\nDescription=etcd, a distributed key-value store\nConditionPathExists=" + SWITCH
                                         + "\n\n[Service]\nExecStart=etcd\nLimitNOFILE=65536\nOOMScoreAdjust=-500\n\n[Install]\nWantedBy=multi-user.target\n"));
+    }
+
+    /** Why a later run of setup must not make these changes. Such a run may have the line for new instances, which lacks what was kept. */
+    public static Optional<Wording> whyFatal(SettingChanges changes) {
+        List<String> dropped = changes.before().keySet().stream()
+                .filter(name -> name.matches(OF_THIS_MEMBER) && !changes.after().containsKey(name))
+                .sorted()
+                .toList();
+        return dropped.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Wording.unchanged("this member was taken over, and would lose "
+                        + String.join(", ", dropped) + ". Use --again to keep the options of the last run"));
     }
 
     /** The variables that are no options of etcd, but change how it runs. */

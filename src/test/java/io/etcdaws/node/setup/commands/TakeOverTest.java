@@ -102,6 +102,13 @@ class TakeOverTest {
     }
 
     @Test
+    void theLineForNewInstancesIsRefusedOnAMemberThatWasTakenOver() throws IOException {
+        setup.succeeds(TAKE_OVER);
+        String line = setup.lines.results().replaceFirst("(?s).*\n  etcd-aws setup ([^\n]*).*", "$1");
+        setup.refuses(line, 1, "this member was taken over, and would lose");
+    }
+
+    @Test
     void aClusterThatCannotSpareTheMemberIsLeftAlone() throws IOException {
         Map<PeerState, String> reasons = Map.of(
                 new PeerState.NotServing(),
