@@ -151,8 +151,8 @@ class CheckTest(DirectoryTest):
         proxy.start("ETCD_36")
         proxy.periodic.kill()
         proxy.periodic.wait()
-        released = ROOT / "src/test/resources/released/75dae59c/stored/haproxy/haproxy.cfg"
-        write(self.directory / "haproxy.cfg", released.read_text().replace("127.150.3.", "127.84.0."))
+        released = ROOT / "src/test/resources/released/590dd1c4/stored/haproxy/haproxy.cfg"
+        write(self.directory / "haproxy.cfg", released.read_text().replace("127.150.4.", "127.84.0."))
         proxy.restart_haproxy()
         proxy.await_clients_at(proxy.first, proxy.second)
         proxy.await_reasons({proxy.third: "it is not in HAProxy's list yet"})
@@ -162,7 +162,7 @@ class CheckTest(DirectoryTest):
         held = proxy.await_clients_at(*proxy.names)
         time.sleep(LONGER_THAN_A_VERDICT_SECONDS)
         self.assertEqual(set(proxy.names), connected(held))
-        self.assertIn("backend alive", (self.directory / "haproxy.cfg").read_text())
+        self.assertIn("proxy_connects", (self.directory / "haproxy.cfg").read_text())
 
     def test_aRenewedCertificateReachesTheCheckAndCutsNoConnection(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
