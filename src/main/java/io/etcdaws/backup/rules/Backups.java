@@ -7,6 +7,7 @@ import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -68,7 +69,8 @@ public record Backups(Optional<String> location, Optional<SnapshotPoint> newest,
     }
 
     private static Condition failing(Optional<SnapshotPoint> newest, Optional<String> problem) {
-        String since = newest.map(snapshot -> "the last snapshot is from " + snapshot.takenAt())
+        String since = newest.map(snapshot ->
+                        "the last snapshot is from " + snapshot.takenAt().truncatedTo(ChronoUnit.SECONDS))
                 .orElse("there is no snapshot yet");
         return new Condition(
                 Kind.BACKUPS_FAILING,

@@ -13,6 +13,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Checks the snapshots, the recorded changes and the restore drill. */
@@ -49,7 +50,8 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
                 stored.recording()
                         .map(RecordingHealth::summary)
                         .orElse("no recording was found; it needs snapshots, periodic mode and changes.interval"));
-        Instant drill = stored.lastDrill().orElse(null);
+        Instant drill =
+                stored.lastDrill().map(at -> at.truncatedTo(ChronoUnit.SECONDS)).orElse(null);
         if (backups.newest().isPresent() && !facts.wasDrilledWithin(MOST_WITHOUT_DRILL)) {
             String finding = drill == null
                     ? "no snapshot was ever restored in a drill"

@@ -18,6 +18,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -109,7 +110,8 @@ public final class Readiness implements RoundListener {
 
     private CompletionStage<List<String>> checkProxy(Observation seen, List<String> problems) {
         if (SeenCluster.withQuorum(seen).isEmpty()) {
-            problems.add("no cluster had quorum at " + clock.toWallClock(seen.now()));
+            problems.add(
+                    "no cluster had quorum at " + clock.toWallClock(seen.now()).truncatedTo(ChronoUnit.SECONDS));
         }
         return peersFilePresent.get().thenApply(present -> {
             if (!present) {
@@ -151,7 +153,8 @@ public final class Readiness implements RoundListener {
         }
         Optional<ClusterId> ours = SeenCluster.in(seen).map(it -> it.view().id());
         if (ours.isEmpty()) {
-            return Optional.of(says + ", but no single cluster was seen at " + clock.toWallClock(seen.now()));
+            return Optional.of(says + ", but no single cluster was seen at "
+                    + clock.toWallClock(seen.now()).truncatedTo(ChronoUnit.SECONDS));
         }
         return ours.get().equals(serving.cluster())
                 ? Optional.empty()

@@ -9,6 +9,7 @@ import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.etcd.options.InexpressibleException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -34,7 +35,10 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
                 text.add("cannot write the peers file " + peersFile.path() + ": " + e.getMessage());
             }
         }
-        addBlock(text, "observed at " + observation.now() + ":", Describe.observation(observation));
+        addBlock(
+                text,
+                "observed at " + observation.now().truncatedTo(ChronoUnit.SECONDS) + ":",
+                Describe.observation(observation));
         text.add("nothing was changed");
         return text.toString();
     }

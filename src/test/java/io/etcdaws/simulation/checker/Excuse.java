@@ -19,8 +19,7 @@ public enum Excuse {
      */
     BOTH_CLOCKS_WRONG,
     /**
-     * Wrong values were restored before any node had the time to prove them wrong. A restore from a member's disk has its wrong
-     * values even after its node has reported the difference. See "Going back to a moment".
+     * Wrong values were restored before any node had the time to prove them wrong. See "Going back to a moment".
      */
     WRONG_VALUES_RESTORED,
     /** The cluster lost writes, and used their revisions again. See "Going back to a moment". */

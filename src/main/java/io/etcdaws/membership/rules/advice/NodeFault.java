@@ -98,14 +98,15 @@ public enum NodeFault {
                         ToolCommand.RESTART_ETCD);
             case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
             case UNREACHABLE ->
-                Fix.of("open ports 2379 and 2380 between the nodes. If they are open, reboot the instance");
+                Fix.of(
+                        "open ports 2379 and 2380 between the nodes, or the ports that you have set. If they are open, reboot the instance");
             case REJECTS ->
                 Fix.of(
                         "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme, etcd.tls.* and etcd.peer-tls.*");
             case CLIENT_PORT_UNREADABLE -> Fix.of(UnreadableMembers.FIX);
             case CUT_OFF ->
                 Fix.of(
-                        "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions");
+                        "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions, or the peer port that you have set");
             case TOO_FEW_OTHERS -> Fix.of("nothing on that node: too few other members run");
         };
     }
