@@ -14,12 +14,12 @@ from support import JAR, LAUNCHER
 
 
 def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """Alternates the two in one-shot mode, and runs them at the same time in periodic mode."""
+    """Alternates the two in one-shot mode, and runs them at the same time in periodic mode. There, 0.3.0 is the reference for the CPU time."""
     instances = lab.group(3)
     lab.etcds(instances)
-    old = Path(os.environ["RELEASED_590DD1C4"])
-    launchers = {"reference": old / "scripts/etcd-aws", "program": LAUNCHER}
-    jars = {"reference": old / "target/etcd-aws.jar", "program": JAR}
+    released = {"reference": Path(os.environ["RELEASED_590DD1C4"]), "0.3.0": Path(os.environ["RELEASED_75DAE59C"])}
+    launchers = {kind: home / "scripts/etcd-aws" for kind, home in released.items()} | {"program": LAUNCHER}
+    jars = {kind: home / "target/etcd-aws.jar" for kind, home in released.items()} | {"program": JAR}
     rows = []
     for name, java in zip(("17", "25"), javas(), strict=True):
         settings = {
@@ -27,13 +27,13 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
             for kind, jar in jars.items()
         }
         environments = {kind: lab.environment(instances[0], java, **settings[kind]) for kind in launchers}
-        runs: dict[str, list[Run]] = {kind: [] for kind in launchers}
+        runs: dict[str, list[Run]] = {"reference": [], "program": []}
         for kind, launcher in launchers.items():
             subprocess.run([launcher, "--launcher-archive"], check=True, env=environments[kind])
         for _ in range(options.repetitions):
-            for kind, launcher in launchers.items():
+            for kind, each in runs.items():
                 lab.forget_last_start()
-                runs[kind].append(measure([str(launcher), "--once"], environments[kind]))
+                each.append(measure([str(launchers[kind]), "--once"], environments[kind]))
         with ExitStack() as stack:
             quick = {"ETCD_AWS_RECONCILE_INTERVAL": "100ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
             programs = {
@@ -47,7 +47,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
         rows += [
             compared(f"one-shot, wall time, JDK {name}", 1.05, "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
             compared(f"one-shot, memory, JDK {name}", 1.05, "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
-            compared(f"periodic mode, CPU time per round, JDK {name}", 1.05, "program", cpu, "ms"),
+            compared(f"periodic mode, CPU time per round, JDK {name}", 1.0, "program", {"reference": cpu["0.3.0"], "program": cpu["program"]}, "ms"),
             compared(f"periodic mode, memory, JDK {name}", 1.05, "program", memory, "MB"),
         ]
     return rows

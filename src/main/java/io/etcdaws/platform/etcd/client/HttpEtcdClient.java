@@ -211,7 +211,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<Void> preload(Endpoint of, Duration deadline) {
-        return read(of, V3Api::status)
+        return status(of)
                 .thenCompose(status -> status.database().inUse() < SMALL_DATABASE_BYTES
                         ? CompletableFuture.<Void>completedFuture(null)
                         : call(of, deadline, api -> v3(api, of).readDatabase()))
@@ -225,7 +225,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<MemberStatus> status(Endpoint of) {
-        return call(of, api -> v3(api, of).status());
+        return read(of, V3Api::status);
     }
 
     @Override
@@ -322,10 +322,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     private <T> CompletionStage<T> read(Endpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
-        return ask(
-                deadline,
-                conversation ->
-                        api(clientPort(conversation, via), via).thenCompose(api -> request.apply(v3(api, via))));
+        return send(Purpose.QUESTION, via, deadline, api -> request.apply(v3(api, via)));
     }
 
     private static V3Api v3(MembersApi api, Endpoint via) {
@@ -341,7 +338,12 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     private <T> CompletionStage<T> call(
             Endpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
-        Conversation conversation = new Conversation(connections, Purpose.CHANGE, deadline);
+        return send(Purpose.CHANGE, via, deadline, request);
+    }
+
+    private <T> CompletionStage<T> send(
+            Purpose purpose, Endpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
+        Conversation conversation = new Conversation(connections, purpose, deadline);
         return api(clientPort(conversation, via), via).thenCompose(request).whenComplete((answer, failure) -> {
             conversation.close();
             if (failure != null && EtcdException.of(failure).kind() == Kind.UNSUPPORTED) {

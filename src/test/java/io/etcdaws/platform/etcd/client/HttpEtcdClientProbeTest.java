@@ -437,6 +437,14 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     }
 
     @Test
+    void theStatusForAComparisonNeedsNoNewConnection() {
+        serving(clientPort, "3.5.16");
+        await(client.status(endpoint));
+        await(client.status(endpoint));
+        assertEquals(1, clientPort.connections().size());
+    }
+
+    @Test
     void connectionsThatWereClosedMeanwhileAreReplaced() {
         for (Answer closed : List.of(RESET, CLOSE)) {
             serving(clientPort, "3.5.16");
