@@ -84,7 +84,7 @@ LINTERS = [
 ALL = [
     java("rebuild", "membership", "RebuildIT"),
     java("own-data", "membership", "DamageIT WhoseDataIT"),
-    java("rollback", "membership", "RolledBackVolumeIT"),
+    java("rollback", "membership", "RolledBackVolumeIT DisruptedZoneIT"),
     java("compare", "membership backup", "CompareIT ConfirmedSnapshotIT EtcdCalibrationIT"),
     java("periodic", "membership", "PeriodicIT LifecycleIT LaunchHookIT JoinIT"),
     java("hand-work", "membership", "HandWorkIT HandMadeMembersIT LocalPeerUrlIT OverruledTagIT EtcdsOwnOptionsIT"),

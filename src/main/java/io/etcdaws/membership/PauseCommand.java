@@ -9,7 +9,6 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -137,7 +136,7 @@ public final class PauseCommand implements Change<PauseRequest> {
     private static List<String> awaitNodes(PauseRequest plan, Duration wait, Session session) throws CommandFailed {
         Retry retry = Retry.within(wait, Duration.ofSeconds(2));
         List<InstanceId> missing = new ArrayList<>(plan.seen().group().mayHoldData().stream()
-                .filter(it -> it.state() == InstanceState.RUNNING)
+                .filter(it -> it.state().mayBeRunning())
                 .map(Instance::id)
                 .toList());
         while (!missing.isEmpty() && retry.pause()) {

@@ -31,7 +31,11 @@ public final class Describe {
     /** What EC2 says about the instance of a member. */
     public static String sighting(Sighting sighting) {
         String instance = sighting.instance().map(InstanceId::toString).orElse("its instance");
-        String state = sighting.state() == InstanceState.NOT_FOUND ? "unknown to EC2" : name(sighting.state());
+        String state = switch (sighting.state()) {
+            case NOT_FOUND -> "unknown to EC2";
+            case UNDESCRIBED -> "not described by EC2";
+            default -> name(sighting.state());
+        };
         return instance + " is " + state + (sighting.inGroup() ? " and in the group" : " and not in the group")
                 + " (seen "
                 + (sighting.reads() <= 1 ? "once" : sighting.reads() + " times in " + duration(sighting.lasting()))

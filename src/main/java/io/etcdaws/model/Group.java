@@ -133,10 +133,11 @@ public record Group(
 
     /** Whether no instance that may have data runs an etcd with data. */
     public boolean isQuiet(Map<Address, PeerState> peers) {
-        return mayHoldData().stream()
-                .flatMap(instance -> instance.address().stream())
-                .allMatch(address ->
-                        peers.getOrDefault(address, PeerState.Silent.NOT_ASKED).isQuiet());
+        return mayHoldData().stream().noneMatch(Instance::isUndescribed)
+                && mayHoldData().stream()
+                        .flatMap(instance -> instance.address().stream())
+                        .allMatch(address -> peers.getOrDefault(address, PeerState.Silent.NOT_ASKED)
+                                .isQuiet());
     }
 
     /**

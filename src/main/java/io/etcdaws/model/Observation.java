@@ -168,7 +168,20 @@ public record Observation(
 
     /** What a probe saw of the etcd on an instance. */
     public Optional<PeerState> etcdOn(Instance instance) {
-        return instance.address().map(peers::get);
+        return instance.isUndescribed()
+                ? Optional.of(etcdNamed(instance.id()))
+                : instance.address().map(peers::get);
+    }
+
+    /** Without an address from EC2, only a member that serves under the instance's name shows what runs there. */
+    private PeerState etcdNamed(InstanceId instance) {
+        return clusters.view().stream()
+                .flatMap(view -> view.members().stream()
+                        .filter(member -> member.name().equals(instance.value()))
+                        .map(view::stateOf))
+                .filter(Serving.class::isInstance)
+                .findFirst()
+                .orElseGet(() -> new PeerState.Silent("EC2 does not give its address"));
     }
 
     public <T extends PeerState> Stream<T> peers(Class<T> state) {

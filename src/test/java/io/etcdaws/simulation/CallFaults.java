@@ -2,11 +2,14 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The current latency, failure rate and staleness of calls to etcd and AWS. */
@@ -32,6 +35,9 @@ public final class CallFaults {
 
     /** Whether AWS gives one instance the address of another. */
     public boolean awsMixes;
+
+    /** The instance in a disrupted zone. */
+    public Optional<InstanceId> undescribed = Optional.empty();
 
     public boolean tagRefused;
     public boolean bucketFails;
@@ -59,6 +65,7 @@ public final class CallFaults {
         awsFailing = 0;
         awsPartial = 0;
         awsMixes = false;
+        undescribed = Optional.empty();
         tagRefused = false;
         bucketFails = false;
         awsLag = 0;
@@ -105,7 +112,16 @@ public final class CallFaults {
         if (happens(awsPartial)) {
             instances.removeIf(instance -> random.nextInt(2) != 0);
         }
+        instances.replaceAll(this::report);
         return group.withInstances(instances);
+    }
+
+    /** An instance as EC2 reports it in this call. */
+    public Instance report(Instance it) {
+        return undescribed.equals(Optional.of(it.id()))
+                ? new Instance(
+                        it.id(), it.lifecycle(), InstanceState.UNDESCRIBED, Optional.empty(), Set.of(), it.zone())
+                : it;
     }
 
     private boolean happens(int percent) {

@@ -98,6 +98,7 @@ final class Faults {
             case SLOW_MESSAGES -> disturbCalls(millis, calls -> calls.slow = 10 + step.amount());
             case AWS_FAILS -> disturbCalls(millis, calls -> calls.awsFailing = 20 + step.amount());
             case AWS_ANSWERS_IN_PART -> disturbCalls(millis, calls -> calls.awsPartial = 20 + step.amount());
+            case DISRUPT_ZONE -> disturbCalls(millis, calls -> calls.undescribed = Optional.of(machine.id));
             case AWS_LAGS -> disturbCalls(millis, calls -> calls.awsLag = millis / 2);
             case AWS_MIXES_ADDRESSES -> disturbCalls(millis, calls -> calls.awsMixes = true);
             case FULL_DISK -> {

@@ -236,6 +236,8 @@ public record Step(long at, Kind kind, int who, int amount) {
 
         // Only kept schedules get these. A seed reaches their situations by rare luck.
 
+        /** EC2 does not answer for the machine, nor for any address, as if the machine's zone were disrupted. */
+        DISRUPT_ZONE,
         /** The machine's voter gets etcd's default peer URL, which leads each machine to itself. */
         LIST_AT_LOCALHOST,
         /** An operator gives the machine's member a custom name, and reboots the machine. */

@@ -59,7 +59,13 @@ record ObservationDraft(
         }
     }
 
-    record LookUpAnswer(LookUps asked, GroupSource.Instances found, Instant at) {}
+    record LookUpAnswer(LookUps asked, GroupSource.Instances found, Instant at) {
+        boolean covers(Member member) {
+            Set<Address> answered = new HashSet<>(asked.addresses());
+            answered.removeAll(found.unanswered());
+            return new LookUps(asked.ids(), answered).covers(member);
+        }
+    }
 
     /** The observation, and the history for the next one. */
     record Finished(Observation seen, GroupHistory history) {}
@@ -201,7 +207,7 @@ record ObservationDraft(
     private Optional<Sighting> read(Member member) {
         Optional<InstanceId> id = InstanceId.fromName(member.name()).or(() -> lastSeenOn(member));
         return sighting(inGroup(member), inEc2(member))
-                .or(() -> lookUp.filter(it -> it.asked().covers(member))
+                .or(() -> lookUp.filter(it -> it.covers(member))
                         .map(it -> sighting(id.flatMap(group::find), id.flatMap(this::found))
                                 .orElse(Sighting.once(id, InstanceState.NOT_FOUND, false, it.at()))))
                 .or(() -> Optional.ofNullable(history.sightings().get(member.id())));

@@ -252,6 +252,7 @@ public record Forming(Observation observation, Policy policy) {
         for (Instance instance : observation.group().mayHoldData()) {
             PeerState state = instance.address()
                     .map(address -> observation.peers().getOrDefault(address, Silent.NOT_ASKED))
+                    .or(() -> observation.etcdOn(instance))
                     .orElseGet(NotServing::new);
             // An etcd that has never had a quorum has no data.
             boolean waitsForGivenUp = state instanceof PeerState.Forming forming

@@ -87,7 +87,7 @@ public final class Removal {
     /** Whether the member may only be isolated from this node: its machine runs and does not refuse connections. */
     private static boolean mayBeIsolated(Member member, ClusterView view, Sighting sighting) {
         boolean running = switch (sighting.state()) {
-            case PENDING, RUNNING, STOPPING -> true;
+            case PENDING, RUNNING, STOPPING, UNDESCRIBED -> true;
             case STOPPED, SHUTTING_DOWN, TERMINATED, NOT_FOUND -> false;
         };
         return running && !(view.stateOf(member) instanceof NotServing);
@@ -106,11 +106,12 @@ public final class Removal {
                 .orElseGet(() -> InstanceId.isCustomName(member.name()));
     }
 
-    /** How long EC2 must have said this before the instance counts as gone; empty if it exists. */
+    /** How long EC2 must have said this before the instance counts as gone; empty if it may exist. */
     private static Optional<Duration> timeToProve(Sighting sighting, Policy policy) {
         return switch (sighting.state()) {
             case SHUTTING_DOWN, TERMINATED -> Optional.of(Duration.ZERO);
             case NOT_FOUND -> timeToProveUnknown(sighting, policy);
+            case UNDESCRIBED -> Optional.empty();
             case STOPPING, STOPPED -> Optional.of(policy.removeAfter());
             case PENDING, RUNNING -> sighting.inGroup() ? Optional.empty() : Optional.of(policy.removeAfter());
         };
@@ -132,6 +133,7 @@ public final class Removal {
         return switch (sighting.state()) {
             case SHUTTING_DOWN, TERMINATED -> instance + " is terminated";
             case NOT_FOUND -> "EC2 does not know " + instance;
+            case UNDESCRIBED -> "EC2 does not answer for " + instance;
             case STOPPING, STOPPED -> instance + " is stopped";
             case PENDING, RUNNING -> instance + " is outside the group";
         };

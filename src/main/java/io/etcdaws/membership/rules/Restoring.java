@@ -298,7 +298,7 @@ public final class Restoring {
     public static Optional<String> whyMostAreUnclear(Observation observation) {
         List<String> unclear = observation
                 .otherInstances()
-                .filter(instance -> instance.state() == InstanceState.RUNNING)
+                .filter(instance -> instance.state().mayBeRunning())
                 .filter(instance -> observation
                         .etcdOn(instance)
                         .filter(state -> state instanceof Silent || state instanceof Rejected)

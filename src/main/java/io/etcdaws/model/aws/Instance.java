@@ -43,6 +43,15 @@ public record Instance(
         return new Instance(id, Optional.empty(), InstanceState.NOT_FOUND, Optional.empty(), Set.of(), "");
     }
 
+    /** An instance for which EC2 has failed to answer. */
+    public static Instance undescribed(InstanceId id) {
+        return new Instance(id, Optional.empty(), InstanceState.UNDESCRIBED, Optional.empty(), Set.of(), "");
+    }
+
+    public boolean isUndescribed() {
+        return state == InstanceState.UNDESCRIBED;
+    }
+
     /** Whether the group expects it and it is not terminated. */
     public boolean expected() {
         return is(Standing.EXPECTED) && !state.terminal();

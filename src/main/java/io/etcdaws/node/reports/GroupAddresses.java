@@ -18,6 +18,30 @@ public record GroupAddresses(Map<String, String> environment) {
         if (ids.isEmpty()) {
             return List.of(); // Without ids, EC2 would describe all instances.
         }
+        try {
+            return addressesOf(ids);
+        } catch (Refused e) {
+            return addressesOfEach(ids, e);
+        }
+    }
+
+    /** One instance in a disrupted zone, or one that EC2 does not know, fails a call for all. The CLI prints each failure. */
+    private List<String> addressesOfEach(List<String> ids, Refused ofAll) throws IOException {
+        List<String> addresses = new ArrayList<>();
+        for (String id : ids) {
+            try {
+                addresses.addAll(addressesOf(List.of(id)));
+            } catch (Refused e) {
+                ofAll.addSuppressed(e);
+            }
+        }
+        if (addresses.isEmpty()) {
+            throw ofAll;
+        }
+        return addresses;
+    }
+
+    private List<String> addressesOf(List<String> ids) throws IOException {
         List<String> call = new ArrayList<>(List.of("ec2", "describe-instances", "--instance-ids"));
         call.addAll(ids);
         return ask(call, "Reservations[].Instances[].PrivateIpAddress");
@@ -30,10 +54,17 @@ public record GroupAddresses(Map<String, String> environment) {
         command.inheritIO().redirectOutput(ProcessBuilder.Redirect.PIPE);
         ChildProcess.Ended aws = ChildProcess.run(command, Duration.ofMinutes(10), "Check the network and your login");
         if (aws.exitCode() != 0) {
-            throw new IOException("aws " + call.get(0) + " " + call.get(1) + " failed; the reason is above");
+            throw new Refused("aws " + call.get(0) + " " + call.get(1) + " failed; the reason is above");
         }
         return Stream.of(aws.output().split("\\s+"))
                 .filter(word -> !word.isEmpty() && !word.equals("None"))
                 .toList();
+    }
+
+    /** The CLI has run, and has reported an error. */
+    private static final class Refused extends IOException {
+        Refused(String message) {
+            super(message);
+        }
     }
 }

@@ -205,6 +205,13 @@ public final class AwsFailure extends RuntimeException {
         return kind == Kind.NOT_IN_GROUP || kind == Kind.NOT_FOUND;
     }
 
+    /** The error code in the answer of AWS; empty if there was no such answer. */
+    Optional<String> code() {
+        return getCause() instanceof AwsServiceException answer
+                ? Optional.ofNullable(answer.awsErrorDetails()).map(AwsErrorDetails::errorCode)
+                : Optional.empty();
+    }
+
     public boolean retryable() {
         return retryable;
     }

@@ -8,6 +8,7 @@ import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,8 +67,9 @@ public final class AwsGroupSource implements GroupSource {
         autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
         return groups(node)
                 .find()
-                .thenCompose(group ->
-                        instances(node).byId(group.instanceIds()).thenApply(found -> withDetails(group, found)))
+                .thenCompose(group -> instances(node)
+                        .find(group.instanceIds(), Set.of())
+                        .thenApply(found -> withDetails(group, found.byId().values())))
                 .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
     }
 
@@ -118,13 +120,13 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     /** Adds what EC2 says of the group's instances. */
-    private static Group withDetails(Group group, List<Instance> inEc2) {
+    private static Group withDetails(Group group, Collection<Instance> inEc2) {
         return group.withInstances(group.instances().stream()
                 .map(listed -> withDetails(listed, inEc2))
                 .toList());
     }
 
-    private static Instance withDetails(Instance listed, List<Instance> inEc2) {
+    private static Instance withDetails(Instance listed, Collection<Instance> inEc2) {
         Instance it = inEc2.stream()
                 .filter(other -> other.id().equals(listed.id()))
                 .findFirst()

@@ -29,11 +29,17 @@ public interface GroupSource {
      *
      * @param byId every requested id; {@link io.etcdaws.model.aws.InstanceState#NOT_FOUND} if EC2 does not know it
      * @param byAddress only the addresses that belong to an instance
+     * @param unanswered the addresses for which EC2 has failed to answer
      */
-    record Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {
+    record Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress, Set<Address> unanswered) {
         public Instances {
             byId = Map.copyOf(byId);
             byAddress = Map.copyOf(byAddress);
+            unanswered = Set.copyOf(unanswered);
+        }
+
+        public Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {
+            this(byId, byAddress, Set.of());
         }
     }
 }

@@ -21,7 +21,12 @@ import software.amazon.awssdk.services.ec2.model.DescribeInstancesResponse;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Reservation;
 
-/** Finds instances in EC2. They have no lifecycle states. */
+/**
+ * Finds instances in EC2. They have no lifecycle states.
+ *
+ * <p>It asks with filters, because one unknown id fails a whole call that names ids. But while a zone is disrupted, EC2 only answers calls
+ * that name instances of other zones. So if a call with filters fails, it asks for each instance alone.
+ */
 record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node) {
     static final String DESCRIBE_INSTANCES = "ec2:DescribeInstances";
 
@@ -30,16 +35,52 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
 
     private static final String BY_IPV6 = "network-interface.ipv6-addresses.ipv6-address";
     private static final String BY_DNS_NAME = "private-dns-name";
+    private static final Set<String> UNKNOWN_ID = Set.of("InvalidInstanceID.NotFound", "InvalidInstanceID.Malformed");
     private static final int MAX_FILTER_VALUES = 200;
     private static final int PAGE_SIZE = 1000;
 
-    /** The instances with these ids that EC2 knows. */
-    CompletionStage<List<Instance>> byId(Set<InstanceId> ids) {
-        return describe(idFilter(ids.stream()))
-                .thenApply(found -> found.stream().map(Ec2Instance::toInstance).toList());
+    CompletionStage<Instances> find(Set<InstanceId> ids, Set<Address> addresses) {
+        return findWithFilters(ids, addresses).exceptionallyCompose(failure -> {
+            AwsFailure why = AwsFailure.from(DESCRIBE_INSTANCES, failure);
+            // AWS does not document the code of this error.
+            if (why.kind() != AwsFailure.Kind.OTHER || why.code().isEmpty()) {
+                throw why;
+            }
+            // The answer for this instance shows whether EC2 works at all.
+            return findAlone(node.id()).thenCompose(self -> {
+                if (self.isUndescribed()) {
+                    throw why;
+                }
+                return findEachAlone(ids, self).thenApply(found -> new Instances(found, Map.of(), addresses));
+            });
+        });
     }
 
-    CompletionStage<Instances> find(Set<InstanceId> ids, Set<Address> addresses) {
+    private CompletionStage<Map<InstanceId, Instance>> findEachAlone(Set<InstanceId> ids, Instance self) {
+        CompletionStage<Stream<Instance>> all = completedFuture(Stream.empty());
+        for (InstanceId id : ids) {
+            CompletionStage<Instance> one = id.equals(self.id()) ? completedFuture(self) : findAlone(id);
+            all = all.thenCombine(one, (before, found) -> Stream.concat(before, Stream.of(found)));
+        }
+        return all.thenApply(found -> found.collect(Collectors.toMap(Instance::id, it -> it)));
+    }
+
+    private CompletionStage<Instance> findAlone(InstanceId id) {
+        return ec2.call(node, DESCRIBE_INSTANCES, client -> client.describeInstances(it -> it.instanceIds(List.of(id.value()))))
+                .thenApply(answer -> withId(instancesIn(answer.reservations().stream()), id)
+                        .map(Ec2Instance::toInstance)
+                        .orElse(Instance.notFound(id)))
+                .exceptionally(failure -> isUnknownId(failure) ? Instance.notFound(id) : Instance.undescribed(id));
+    }
+
+    private static boolean isUnknownId(Throwable failure) {
+        return AwsFailure.from(DESCRIBE_INSTANCES, failure)
+                .code()
+                .filter(UNKNOWN_ID::contains)
+                .isPresent();
+    }
+
+    private CompletionStage<Instances> findWithFilters(Set<InstanceId> ids, Set<Address> addresses) {
         // Another VPC may use the same private addresses, so the VPC of this instance is needed.
         Stream<InstanceId> self = addresses.isEmpty() ? Stream.empty() : Stream.of(node.id());
         return describe(idFilter(Stream.concat(ids.stream(), self)))
@@ -98,9 +139,14 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
                 all = all.thenCombine(describeBatch(filter.getKey(), batch), Stream::concat);
             }
         }
-        return all.thenApply(found -> found.flatMap(reservation -> reservation.instances().stream())
+        return all.thenApply(this::instancesIn);
+    }
+
+    private List<Ec2Instance> instancesIn(Stream<Reservation> reservations) {
+        return reservations
+                .flatMap(reservation -> reservation.instances().stream())
                 .map(instance -> new Ec2Instance(instance, family))
-                .toList());
+                .toList();
     }
 
     private CompletionStage<Stream<Reservation>> describeBatch(String name, List<String> values) {

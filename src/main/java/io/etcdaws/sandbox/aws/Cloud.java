@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -53,6 +54,7 @@ public final class Cloud {
     private final Map<String, Instant> unhealthyFrom = new TreeMap<>();
 
     private Duration terminateTimeout = HOOK_TIMEOUT;
+    private Set<String> disruptedZones = Set.of();
     private boolean hooks = true;
     private boolean refreshing;
     private int desired;
@@ -117,6 +119,15 @@ public final class Cloud {
 
     synchronized int weight() {
         return weight;
+    }
+
+    /** Sets the zones for whose instances EC2 does not answer. New instances go to the other zones. */
+    public synchronized void setDisruptedZones(Set<String> zones) {
+        disruptedZones = Set.copyOf(zones);
+    }
+
+    synchronized Set<String> disruptedZones() {
+        return disruptedZones;
     }
 
     /** Adds or removes both lifecycle hooks. */
@@ -325,6 +336,7 @@ public final class Cloud {
 
     private String emptiestZone() {
         return ZONES.stream()
+                .filter(zone -> !disruptedZones.contains(zone))
                 .min(Comparator.comparing(zone ->
                         matching(it -> it.counts() && it.zone().equals(zone)).size()))
                 .orElseThrow();

@@ -43,10 +43,25 @@ record Ec2Api(Cloud cloud) {
 
     private List<CloudInstance> found(QueryCall query) {
         List<String> ids = query.texts("InstanceId");
+        requireAnswerable(ids);
         return cloud.instances().stream()
                 .filter(instance -> ids.isEmpty() || ids.contains(instance.id()))
                 .filter(instance -> query.structures("Filter").stream().allMatch(filter -> passes(instance, filter)))
                 .toList();
+    }
+
+    /** Follows the API reference of DescribeInstances, which names no error code for a disrupted zone. */
+    private void requireAnswerable(List<String> ids) {
+        List<String> zones = ids.stream().map(id -> known(id).zone()).toList();
+        if (cloud.disruptedZones().stream().anyMatch(zone -> ids.isEmpty() || zones.contains(zone))) {
+            throw new Refusal(503, "Unavailable", "The service is unavailable.");
+        }
+    }
+
+    private CloudInstance known(String id) {
+        return cloud.find(id)
+                .orElseThrow(
+                        () -> new Refusal("InvalidInstanceID.NotFound", "The instance ID '" + id + "' does not exist"));
     }
 
     private static boolean passes(CloudInstance instance, QueryCall filter) {

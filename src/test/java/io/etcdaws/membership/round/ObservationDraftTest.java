@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
+import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -27,6 +28,7 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.time.Duration;
@@ -61,6 +63,22 @@ class ObservationDraftTest {
         Optional<ClusterId> cluster = Optional.of(Samples.CLUSTER);
         assertEquals(cluster, round(0, Map.of(), serving(1, A)).process().clusterSeen());
         assertEquals(cluster, round(30, Map.of(), new NotServing()).process().clusterSeen());
+    }
+
+    @Test
+    void anAddressWithoutAnAnswerOfEc2DoesNotCountAsUnknown() {
+        Member named = Lines.member("9 etcd9 10.0.0.9");
+        ObservationDraft draft = draft(Role.MEMBER, 1, serving(1, A, named));
+        ObservationDraft.LookUps asked = draft.lookUpsNeeded(T0, MAX_AGE);
+        Instances unknown = new Instances(Map.of(), Map.of());
+        Instances unanswered = new Instances(Map.of(), Map.of(), asked.addresses());
+
+        assertEquals(
+                Optional.of(InstanceState.NOT_FOUND),
+                finish(draft.lookedUp(asked, unknown, T0), T0).sightingOf(named).map(Sighting::state));
+        assertEquals(
+                Optional.empty(),
+                finish(draft.lookedUp(asked, unanswered, T0), T0).sightingOf(named));
     }
 
     @Test

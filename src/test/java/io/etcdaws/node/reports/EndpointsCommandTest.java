@@ -145,4 +145,15 @@ class EndpointsCommandTest {
         tools.add("aws", "exit 254");
         assertTrue(failure("--group etcd").contains("describe-auto-scaling-groups failed"));
     }
+
+    @Test
+    void anInstanceThatEc2DoesNotDescribeDoesNotHideTheOthers() throws IOException {
+        FakeTools tools = new FakeTools(directory.resolve("bin"), commandLines);
+        tools.add("aws", "case $* in ec2*i-2*) exit 254;; ec2*) echo 10.0.0.1;; *) echo i-1 i-2;; esac");
+        assertEquals(ExitCode.DONE, endpoints("--group etcd"));
+        assertEquals("http://10.0.0.1:2379\n", commandLines.results());
+
+        tools.add("aws", "case $* in ec2*) exit 254;; *) echo i-1 i-2;; esac");
+        assertTrue(failure("--group etcd").contains("describe-instances failed"));
+    }
 }

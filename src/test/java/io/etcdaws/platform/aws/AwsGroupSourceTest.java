@@ -219,6 +219,32 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     @Test
+    void whileAZoneIsDisruptedOnlyItsInstancesAndAddressesStayWithoutAnAnswer() {
+        groupsAre(group("etcd", 3, "", inService(1, 2, 3)));
+        answer(EC2, query -> switch (query.getOrElse("InstanceId.1", "")) {
+            case "i-00000001" -> instances(running(1), "");
+            case "i-00000003" -> xml(400, element("Response/Errors/Error/Code", "InvalidInstanceID.NotFound"));
+            default -> xml(503, element("Response/Errors/Error/Code", "Unavailable"));
+        });
+
+        assertEquals(
+                List.of(InstanceState.RUNNING, InstanceState.UNDESCRIBED, InstanceState.NOT_FOUND),
+                get(scan()).instances().stream().map(Instance::state).toList());
+        assertEquals(
+                new Instances(Map.of(id(2), Instance.undescribed(id(2))), Map.of(), addresses("10.0.0.9")),
+                lookUp(Set.of(id(2)), "10.0.0.9"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Unavailable, OTHER, 2", "RequestLimitExceeded, THROTTLED, 1"})
+    void doesNotAskForEachInstanceIfEc2FailsAsAWhole(String code, Kind kind, int calls) {
+        answer(EC2, xml(503, element("Response/Errors/Error/Code", code)));
+
+        assertTrue(assertFails(scan(), kind, code).retryable());
+        assertEquals(calls, calls(EC2).size());
+    }
+
+    @Test
     void ignoresInstancesOfAnotherVpc() {
         instancesAre(running(1), running(3).replace("vpc-1", "vpc-2"));
         assertEquals(Map.of(), lookUp(Set.of(), "10.0.0.3").byAddress());

@@ -50,6 +50,9 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
         return call(
                 DESCRIBE,
                 () -> {
+                    if (world.calls.undescribed.equals(Optional.of(node.id()))) {
+                        throw AwsFailures.passing("ec2:DescribeInstances");
+                    }
                     Group told = see(node);
                     program.listedByAws = Set.copyOf(told.instanceIds());
                     return told;
@@ -102,7 +105,10 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     private Instances find(Set<InstanceId> ids, Set<Address> addresses) {
         Map<InstanceId, Instance> byId = new HashMap<>();
         for (InstanceId id : new TreeSet<>(ids)) {
-            byId.put(id, world.aws.describe(id));
+            byId.put(id, world.calls.report(world.aws.describe(id)));
+        }
+        if (world.calls.undescribed.isPresent()) {
+            return new Instances(byId, Map.of(), addresses);
         }
         Map<Address, Instance> byAddress = new HashMap<>();
         for (Address address : new TreeSet<>(addresses)) {

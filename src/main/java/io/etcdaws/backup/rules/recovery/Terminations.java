@@ -53,7 +53,7 @@ public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> compl
                     times.merge(instance.id(), at, BinaryOperator.minBy(Instant::compareTo));
                 case STOPPED -> stopped.put(instance.id(), new Stop(instance.startedAt(), at));
                 case PENDING, RUNNING, STOPPING -> stopped.remove(instance.id());
-                case NOT_FOUND -> {}
+                case NOT_FOUND, UNDESCRIBED -> {}
             }
             if (isTerminated(instance)) {
                 terminated.add(instance.id());

@@ -13,7 +13,6 @@ import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.List;
 import java.util.Optional;
@@ -162,7 +161,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
     }
 
     private boolean mayRunEtcd(Instance instance) {
-        return instance.state() == InstanceState.RUNNING
+        return instance.state().mayBeRunning()
                 && seen.etcdOn(instance).filter(state -> !state.isQuiet()).isPresent();
     }
 

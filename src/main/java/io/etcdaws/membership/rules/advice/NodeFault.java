@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 public enum NodeFault {
     INSTANCE_STOPPED,
     INSTANCE_STARTING,
+    INSTANCE_UNDESCRIBED,
     ETCD_STOPPED,
     ETCD_HELD_BACK,
     ETCD_EXITS,
@@ -86,6 +87,8 @@ public enum NodeFault {
         return switch (this) {
             case INSTANCE_STOPPED -> Fix.of("start the instance", ToolCommand.startInstances(instances));
             case INSTANCE_STARTING -> Fix.of("wait until the instance has booted");
+            case INSTANCE_UNDESCRIBED ->
+                Fix.of("EC2 does not answer for the instance; see \"A zone is disrupted\" in docs/runbooks.md");
             case ETCD_STOPPED ->
                 Fix.of("start etcd there", ToolCommand.START_ETCD)
                         .then("if it waits or exits, read the logs", ToolCommand.BOTH_LOGS);
@@ -124,6 +127,7 @@ public enum NodeFault {
         return switch (instance) {
             case STOPPING, STOPPED -> INSTANCE_STOPPED;
             case PENDING -> INSTANCE_STARTING;
+            case UNDESCRIBED -> INSTANCE_UNDESCRIBED;
             default -> ofRunningInstance(etcd);
         };
     }
@@ -154,6 +158,6 @@ public enum NodeFault {
 
     /** Whether the member may serve although this machine cannot see that. */
     public boolean mayServeUnseen() {
-        return this == UNREACHABLE || this == REJECTS || this == CLIENT_PORT_UNREADABLE;
+        return this == UNREACHABLE || this == INSTANCE_UNDESCRIBED || this == REJECTS || this == CLIENT_PORT_UNREADABLE;
     }
 }

@@ -12,7 +12,6 @@ import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Transition;
 import java.util.Optional;
 
@@ -81,7 +80,7 @@ public final class LaunchHook {
      */
     public static boolean mayServeUnseen(FoundClusters found, Observation seen) {
         long unreadable = seen.otherInstances()
-                .filter(other -> other.state() == InstanceState.RUNNING && !holds(seen.group(), other.id()))
+                .filter(other -> other.state().mayBeRunning() && !holds(seen.group(), other.id()))
                 .flatMap(other -> seen.etcdOn(other).stream())
                 .filter(etcd -> etcd instanceof Silent || etcd instanceof Rejected)
                 .count();

@@ -188,6 +188,7 @@ final class World {
 
     boolean isProvenGone(Member member) {
         return ec2Says(member, it -> switch (it.state()) {
+            case UNDESCRIBED -> false;
             case TERMINATED, SHUTTING_DOWN -> true;
             case NOT_FOUND -> !it.inGroup() && hasLasted(it, it.instance().isPresent() ? 10 : 60);
             case STOPPED, STOPPING -> hasLasted(it, 60);
