@@ -154,14 +154,17 @@ class CloudInitAccount(Cloud):
 class Account(CloudInitAccount):
     """What a stack of one member has created before it launches its instance."""
 
-    def __init__(self, bundle: Path, checksum: str = "", rootfs: str = "") -> None:
-        super().__init__(1, rootfs)
+    def __init__(self, bundle: Path, checksum: str = "", rootfs: str = "", settings: str = "") -> None:
+        super().__init__(0, rootfs)
+        self.aws.ask("set-hooks true")
+        self.aws.ask("set-desired 1")
+        self.aws.launch()
         self.signals: list[tuple[str, str]] = []
         self.logged_at_signal: dict[str, list[str]] = {}
-        self.stack = self.create_stack(bundle, checksum or sha256(bundle))
+        self.stack = self.create_stack(bundle, checksum or sha256(bundle), settings)
         self.resolve("bucket", str(PSEUDO["SnapshotBucket"]))
 
-    def create_stack(self, bundle: Path, checksum: str) -> Rendering:
+    def create_stack(self, bundle: Path, checksum: str, settings: str) -> Rendering:
         s3, logs, secrets = s3_backends[ACCOUNT]["aws"], logs_backends[ACCOUNT][REGION], secretsmanager_backends[ACCOUNT][REGION]
         etcd = etcd_release(ETCD_OF_NEW_STACKS)
         for bucket in ("bucket", PSEUDO["SnapshotBucket"]):
@@ -171,7 +174,7 @@ class Account(CloudInitAccount):
         for name in ("AuthoritySecret", "ClientSecret"):
             self.aws_cli(f"aws secretsmanager create-secret --name {name}")
         values = {"ClusterSize": "1", "BundleUrl": "s3://bucket/bundle.tar.gz", "BundleSha256": checksum}
-        values |= {"EtcdUrl": "s3://bucket/etcd.tar.gz", "EtcdSha256": etcd.checksum}
+        values |= {"EtcdUrl": "s3://bucket/etcd.tar.gz", "EtcdSha256": etcd.checksum, "Settings": settings}
         with mock.patch.dict(PSEUDO, {name: secrets.describe_secret(name).arn for name in ("AuthoritySecret", "ClientSecret")}):
             stack = Rendering(Template("etcd-peers"), values)
         for group in stack.of_type("AWS::Logs::LogGroup").values():

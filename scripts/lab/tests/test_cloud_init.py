@@ -37,8 +37,8 @@ def memory_samples(account: Account) -> Iterator[list[tuple[int, int]]]:
 
 class FirstBootTest(unittest.TestCase):
     @contextlib.contextmanager
-    def account(self, bundle: Path, checksum: str = "", rootfs: str = "") -> Iterator[Account]:
-        with new_volume() as self.disk, contextlib.closing(Account(bundle, checksum, rootfs)) as account:
+    def account(self, bundle: Path, checksum: str = "", rootfs: str = "", settings: str = "") -> Iterator[Account]:
+        with new_volume() as self.disk, contextlib.closing(Account(bundle, checksum, rootfs, settings)) as account:
             try:
                 yield account
             except Exception:
@@ -106,3 +106,11 @@ class FirstBootTest(unittest.TestCase):
             run("mkfs.ext4", "-q", "-L", "other", self.disk)
             self.assert_fails(account, account.launch(self.disk), "exactly one blank disk, but found 0")
             self.assertEqual("other\n", run("blkid", "-p", "-o", "value", "-s", "LABEL", self.disk))
+            self.assertEqual("Pending:Wait", account.aws.ask(f"lifecycle {account.aws.instances[0]['id']}"))
+
+    def test_aWrongSettingGivesTheInstanceUpAtOnce(self) -> None:
+        for system in ("DEPLOY_CLOUD_INIT_ROOTFS", "DEPLOY_DEBIAN_13_ROOTFS"):
+            with self.subTest(system), self.account(bundle_with_java(), rootfs=os.environ[system], settings="ETCD_AWS_CHANGES_RETENTION=72") as account:
+                node = account.launch(self.disk)
+                self.assert_fails(account, node, "ETCD_AWS_CHANGES_RETENTION")
+                self.assertEqual("Terminating:Proceed", account.aws.ask(f"lifecycle {node.instance}"))

@@ -62,6 +62,20 @@ record DataSearch(Host host) {
         }
     }
 
+    /** The places for etcd's data that have any content, also data that was set aside, or that cannot be read. */
+    List<String> usedDirectories(String configured) throws IOException {
+        return Stream.concat(Stream.of(configured), placesOfStoppedEtcd().stream())
+                .filter(this::isUsed)
+                .toList();
+    }
+
+    private boolean isUsed(String directory) {
+        String[] names = host.path(directory).toFile().list();
+        return names == null
+                ? !Files.notExists(host.path(directory))
+                : !Stream.of(names).allMatch("lost+found"::equals);
+    }
+
     /** Those that its unit names, and those that the packages of distributions use. */
     private List<String> placesOfStoppedEtcd() throws IOException {
         String unit = host.programs()

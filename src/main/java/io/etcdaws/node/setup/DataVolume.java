@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds, formats and mounts the disk for etcd's data. */
@@ -55,6 +57,23 @@ record DataVolume(Host host) {
         return isIn(host.machine().read(FSTAB).orElse(""))
                 && !isMounted()
                 && host.programs().succeeds("blkid", "-L", LABEL);
+    }
+
+    /** The disks that are not blank, and whose content cannot be seen. The wanted one may also be a partition. */
+    List<String> unmountedWithContent(Optional<String> wanted) throws IOException {
+        Set<String> disks = new LinkedHashSet<>(Disks.unused(devices()));
+        if (!isMounted()) {
+            wanted.filter(device -> device.startsWith("/") && Files.exists(host.path(device)))
+                    .ifPresent(disks::add);
+            host.programs().run("blkid", "-L", LABEL).output().lines().forEach(disks::add);
+        }
+        List<String> used = new ArrayList<>();
+        for (String disk : disks) {
+            if (!isBlank(disk)) {
+                used.add(disk);
+            }
+        }
+        return used;
     }
 
     private static boolean isIn(String table) {

@@ -55,6 +55,9 @@ public record Host(
         Optional<String> signal(String stack, String resource, boolean success);
 
         void log(String group, String stream, String line);
+
+        /** See {@link io.etcdaws.platform.aws.PendingLaunch#abandon}. Of the options, it uses only the name of the launch hook. */
+        void abandonLaunch(SetupOptions options, Runnable lastWords);
     }
 
     /** The cluster that is taken over. */

@@ -13,6 +13,7 @@ import io.etcdaws.node.rules.setup.Tls;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.CloudFormation;
 import io.etcdaws.platform.aws.CloudWatchLogs;
+import io.etcdaws.platform.aws.PendingLaunch;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
@@ -118,6 +119,15 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
         CloudWatchLogs logs = new CloudWatchLogs(aws());
         logs.createStream(group, stream);
         logs.put(group, stream, Instant.now(), line);
+    }
+
+    @Override
+    public void abandonLaunch(SetupOptions options, Runnable lastWords) {
+        String key = "ETCD_AWS_GROUP_LAUNCH_HOOK";
+        Optional<String> hook = options.settings().containsKey(key)
+                ? options.setting(key)
+                : aws().settings().launchHook();
+        hook.ifPresent(it -> new PendingLaunch(aws(), it).abandon(lastWords));
     }
 
     private NodeCertificates certificates() {

@@ -134,6 +134,13 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         }
     }
 
+    /** Follows a failure. The plan is empty if the run has not got that far. */
+    public void giveUpIfFirstBoot(Exception failure, Optional<SetupPlan> plan) {
+        Optional<String> blankDisk =
+                plan.flatMap(SetupPlan::mount).filter(DataVolume.Mount::format).map(DataVolume.Mount::device);
+        new FailedBoot(host, options, blankDisk).giveUp(reason(failure));
+    }
+
     private Problem told(Exception failure) {
         Problem problem = problemOf(failure);
         return new Problem(Passwords.hidden(problem.wording().apartFrom(lasting).toString()), problem.fix());

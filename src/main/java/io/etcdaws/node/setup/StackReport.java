@@ -109,6 +109,16 @@ record StackReport(Host host, SetupOptions options) {
         if (options.signal().isEmpty()) {
             return;
         }
+        try {
+            save(reason);
+            signal(false);
+        } catch (IOException | CommandFailed | ConfigurationException e) {
+            host.say(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Writes the reason of a failure to the console and the log groups, where it outlives this instance. */
+    void save(String reason) {
         // One line of printable ASCII, as the user data writes it.
         String line = "etcd-aws: setup failed: "
                 + cut(Passwords.hidden(reason), LONGEST_REASON)
@@ -123,13 +133,8 @@ record StackReport(Host host, SetupOptions options) {
         } catch (IOException e) {
             host.say("cannot write the reason to the console: " + e.getMessage());
         }
-        try {
-            options.auditLog().ifPresent(group -> log(group, line));
-            copyOfLog().ifPresent(group -> log(group, line));
-            signal(false);
-        } catch (IOException | CommandFailed | ConfigurationException e) {
-            host.say(String.valueOf(e.getMessage()));
-        }
+        options.auditLog().ifPresent(group -> log(group, line));
+        copyOfLog().ifPresent(group -> log(group, line));
     }
 
     private Optional<String> copyOfLog() {

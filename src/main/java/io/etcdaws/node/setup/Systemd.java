@@ -72,7 +72,7 @@ record Systemd(Programs programs) {
         return stopped;
     }
 
-    private boolean runs(String unit) throws IOException {
+    boolean runs(String unit) throws IOException {
         return programs.require("systemctl", "show", "-P", "ActiveState", unit).matches("active|activating|reloading");
     }
 

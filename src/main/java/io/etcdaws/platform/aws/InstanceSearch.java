@@ -66,7 +66,10 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
     }
 
     private CompletionStage<Instance> findAlone(InstanceId id) {
-        return ec2.call(node, DESCRIBE_INSTANCES, client -> client.describeInstances(it -> it.instanceIds(List.of(id.value()))))
+        return ec2.call(
+                        node,
+                        DESCRIBE_INSTANCES,
+                        client -> client.describeInstances(it -> it.instanceIds(List.of(id.value()))))
                 .thenApply(answer -> withId(instancesIn(answer.reservations().stream()), id)
                         .map(Ec2Instance::toInstance)
                         .orElse(Instance.notFound(id)))

@@ -43,7 +43,11 @@ record AutoScalingApi(Cloud cloud) {
             }
             case "DescribeLifecycleHooks" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
-                return list("LifecycleHooks", MEMBER, cloud.hooks(), hook -> text("LifecycleHookName", hook));
+                return list(
+                        "LifecycleHooks",
+                        MEMBER,
+                        cloud.hooks(),
+                        hook -> text("LifecycleHookName", hook) + text("DefaultResult", "ABANDON"));
             }
             case "CreateOrUpdateTags" -> query.structures("Tags.member").forEach(this::setTag);
             case "CompleteLifecycleAction" ->

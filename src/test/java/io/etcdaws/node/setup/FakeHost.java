@@ -205,6 +205,12 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     }
 
     @Override
+    public void abandonLaunch(SetupOptions options, Runnable lastWords) {
+        lastWords.run();
+        calls.add("aws abandon");
+    }
+
+    @Override
     public Tls checkAuthority(String source, List<String> names, Consumer<String> warnings) throws IOException {
         checkClient(source);
         return authority;

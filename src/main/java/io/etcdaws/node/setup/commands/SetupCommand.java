@@ -17,6 +17,7 @@ import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
 public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
@@ -52,9 +53,16 @@ public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Pla
             return Change.super.run(session);
         }
         SetupRun run = start(session);
-        run.installAgent();
-        run.installHaproxy();
-        return apply(planOf(run), session);
+        Optional<Plan> plan = Optional.empty();
+        try {
+            run.installAgent();
+            run.installHaproxy();
+            plan = Optional.of(planOf(run));
+            return apply(plan.get(), session);
+        } catch (CommandFailed | Misuse | RuntimeException e) {
+            run.giveUpIfFirstBoot(e, plan.map(Plan::steps));
+            throw e;
+        }
     }
 
     @Override

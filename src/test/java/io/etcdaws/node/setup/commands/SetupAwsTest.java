@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The calls of {@code setup} with the clients of the SDK. The answers are those of the API references. */
 class SetupAwsTest {
@@ -88,5 +90,32 @@ class SetupAwsTest {
 
         List<ScriptedServer.Request> requests = aws.server.requests();
         assertTrue(requests.get(requests.size() - 1).body().endsWith("Status=FAILURE"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Pending:Wait, own, ABANDON, true",
+        "Pending:Wait, own, CONTINUE, false",
+        "Pending:Wait, other, ABANDON, false",
+        "InService, own, ABANDON, false"
+    })
+    void aFailedBootAbandonsOnlyALaunchThatItsHookWouldAbandon(
+            String state, String hook, String atExpiry, boolean abandons) throws IOException {
+        setup.host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
+        aws.server.otherwise(request -> ScriptedServer.xml(200, """
+        <%1$sResponse><%1$sResult>
+        <AutoScalingInstances><member><AutoScalingGroupName>etcd</AutoScalingGroupName><LifecycleState>%2$s</LifecycleState></member></AutoScalingInstances>
+        <LifecycleHooks><member><LifecycleHookName>%3$s</LifecycleHookName><DefaultResult>%4$s</DefaultResult></member></LifecycleHooks>
+        </%1$sResult><ResponseMetadata><RequestId>1</RequestId></ResponseMetadata></%1$sResponse>""".formatted(
+                        request.body().split("[=&]", 3)[1],
+                        aws.server.requests().size() < 2 ? "Pending" : state,
+                        hook,
+                        atExpiry)));
+
+        setup.fails("--set ETCD_AWS_GROUP_LAUNCH_HOOK=own --set ETCD_AWS_CHANGES_RETENTION=72", 2, "RETENTION");
+
+        assertEquals(
+                abandons,
+                aws.server.requests().stream().anyMatch(it -> it.body().contains("LifecycleActionResult=ABANDON")));
     }
 }
