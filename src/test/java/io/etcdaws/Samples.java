@@ -83,6 +83,10 @@ public final class Samples {
                 .build();
     }
 
+    public static Policy waitingIfBackupExists(Policy policy) {
+        return Defaults.of(policy).with("waitsIfBackupExists", true).build();
+    }
+
     public static Address address(int last) {
         return Address.parse("10.0.0." + last);
     }

@@ -85,8 +85,11 @@ public record BackupFacts(
                         Optional.empty(),
                         snapshots.failedDrill()),
                 drilled.map(id -> snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at())),
-                new BackupInventory(new Backup(snapshots))
-                        .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
+                // A group that waits for this backup has no new cluster yet.
+                seen.earlierBackup().cluster().isPresent()
+                        ? Optional.empty()
+                        : new BackupInventory(new Backup(snapshots))
+                                .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
                 newest.isEmpty() ? findLoss(snapshots) : Optional.empty(),
                 newest.isPresent() && settings.changes().interval().isPresent()
                         ? recording.of(snapshots, newest.get())

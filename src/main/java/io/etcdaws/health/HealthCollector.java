@@ -1,5 +1,6 @@
 package io.etcdaws.health;
 
+import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RecordingFacts;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -8,6 +9,7 @@ import io.etcdaws.health.rules.Checkup;
 import io.etcdaws.health.rules.PeriodicState;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.Examiner;
+import io.etcdaws.membership.rules.Forming;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
@@ -79,7 +81,7 @@ public record HealthCollector(
         PeriodicState state = periodic.map(it -> PeriodicState.running(it.open()))
                 .orElseGet(() -> fromOutside ? PeriodicState.NOT_USED : PeriodicStatus.withoutAnswer(settings));
         ClusterAccess cluster = ClusterAccess.of(session);
-        Observation seen = new Examiner(settings).addTo(observed, settings.policy());
+        Observation seen = new Examiner(settings).addTo(withEarlierBackup(observed, session), settings.policy());
         RecordingFacts recording = new RecordingFacts(
                 settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
         HealthCollector collector = new HealthCollector(
@@ -98,6 +100,15 @@ public record HealthCollector(
         } finally {
             progress.end();
         }
+    }
+
+    /** The advice must come from the same evidence as the decisions of the rounds. */
+    private static Observation withEarlierBackup(Observation seen, Session session) {
+        Settings settings = session.settings();
+        return Forming.needsBackup(seen.group(), seen.peers(), seen.self(), settings.policy())
+                ? seen.with(EarlierBackupSearch.of(settings, session.system())
+                        .read(seen.self(), seen.group().name()))
+                : seen;
     }
 
     public Health collect(Observation seen, PeriodicState periodic) throws CredentialsException {

@@ -12,6 +12,7 @@ import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.round.Actuators;
 import io.etcdaws.membership.round.Actuators.SnapshotSaver;
+import io.etcdaws.membership.round.BackupSource;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.round.Reconciler;
@@ -56,6 +57,7 @@ public record Assembly(
         Function<ActorSystem<?>, HttpEtcdClient> client,
         RoundListener rounds,
         OpenConditions conditions,
+        BackupSource backup,
         Optional<SnapshotSaver> lastSnapshots,
         Supplier<Agreement> agreement,
         CallListener awsCalls,
@@ -71,13 +73,15 @@ public record Assembly(
             Settings settings,
             Function<ActorSystem<?>, HttpEtcdClient> client,
             RoundListener rounds,
-            OpenConditions conditions) {
+            OpenConditions conditions,
+            BackupSource backup) {
         return new Assembly(
                 settings,
                 SystemMonotonicClock.start(),
                 client,
                 rounds,
                 conditions,
+                backup,
                 Optional.empty(),
                 () -> Agreement.UNKNOWN,
                 CallListener.NONE,
@@ -159,7 +163,8 @@ public record Assembly(
                 GroupScanner.create(
                         observing.group(), settings.aws(), observing.scanMaxAge(), clock, new SplittableRandom()),
                 peer -> PeerProber.create(etcd, peer, probeTimeout),
-                settings.etcd()::endpoint);
+                settings.etcd()::endpoint,
+                backup);
     }
 
     private Actuators actuators(GroupActions group, HttpEtcdClient client, PeersFile peersFile) {

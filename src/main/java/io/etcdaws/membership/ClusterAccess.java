@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.round.BackupSource;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;
@@ -103,7 +104,8 @@ public final class ClusterAccess {
         // A restore counts how often AWS has given the same answer, so none may be reused.
         Assembly.Observing observing = new Assembly.Observing(metadata, aws(), patience, Duration.ZERO);
         CompletableFuture<RunResult> failure = new CompletableFuture<>();
-        Behavior<Inquirer.Command> behavior = Assembly.of(settings, any -> client, RoundListener.NONE, conditions)
+        Behavior<Inquirer.Command> behavior = Assembly.of(
+                        settings, any -> client, RoundListener.NONE, conditions, BackupSource.UNUSED)
                 .inquirer(observing, failure);
         ActorRef<Inquirer.Command> inquirer =
                 session.system().systemActorOf(behavior, "inquirer-" + STARTS.incrementAndGet(), Props.empty());

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param groupScans how many times in a row it was read unchanged
  * @param peers what a probe saw at each address
  * @param sightings what EC2 says about the instance of each member
+ * @param earlierBackup only read if it can keep a cluster from forming
  * @param clusters follows from the group and the peers. It is kept, because many rules and jobs ask for it
  */
 public record Observation(
@@ -50,6 +51,7 @@ public record Observation(
         Map<Address, PeerState> peers,
         Map<MemberId, Sighting> sightings,
         ProcessFacts process,
+        EarlierBackup earlierBackup,
         FoundClusters clusters) {
     /** Between a scan of the group and the start of an etcd that forms a cluster. */
     private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
@@ -84,6 +86,7 @@ public record Observation(
                 peers,
                 sightings,
                 process,
+                EarlierBackup.UNREAD,
                 ClusterFinder.find(group, self, peers));
     }
 
@@ -109,6 +112,7 @@ public record Observation(
                 peers,
                 sightings,
                 known,
+                earlierBackup,
                 clusters);
     }
 
@@ -125,7 +129,9 @@ public record Observation(
                 peersFile,
                 seen,
                 sightings,
-                process);
+                process,
+                earlierBackup,
+                ClusterFinder.find(group, self, seen));
     }
 
     /** This observation after a closer look at this node's data. */
@@ -142,6 +148,24 @@ public record Observation(
                 peers,
                 sightings,
                 process,
+                earlierBackup,
+                clusters);
+    }
+
+    public Observation with(EarlierBackup found) {
+        return new Observation(
+                now,
+                self,
+                group,
+                groupUnchangedSince,
+                groupScannedAt,
+                groupScans,
+                dataDirectory,
+                peersFile,
+                peers,
+                sightings,
+                process,
+                found,
                 clusters);
     }
 

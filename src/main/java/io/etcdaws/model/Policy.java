@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param overrulesTag whether {@code --force-empty-cluster} names no cluster. The group's tag then does not keep this node from forming one
  * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
  * @param restoreFrom the backup with which a new group begins
+ * @param waitsIfBackupExists whether a group without a tag forms no empty cluster while its backup has an earlier one
  * @param periodic the settings of periodic mode; empty in other modes
  */
 public record Policy(
@@ -29,6 +30,7 @@ public record Policy(
         String clusterToken,
         boolean uniqueToken,
         Optional<RestoreFrom> restoreFrom,
+        boolean waitsIfBackupExists,
         Optional<Periodic> periodic) {
     /**
      * The settings of periodic mode.
@@ -68,6 +70,7 @@ public record Policy(
                 clusterToken,
                 uniqueToken,
                 restoreFrom,
+                waitsIfBackupExists,
                 Optional.empty());
     }
 

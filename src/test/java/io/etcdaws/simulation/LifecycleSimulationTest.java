@@ -98,6 +98,11 @@ final class LifecycleSimulationTest {
         KeptSchedule.of(1, 3, EtcdModel.Version.V3_5, 100_000, Option.HOOKS)
                 .at(50_000, Kind.DISRUPT_ZONE, 2, 40)
                 .at(51_000, Kind.TERMINATE, 1, 1)
-                .assertAlwaysReaches(3, "DISRUPT_ZONE", "sends: remove i-00000002", "sends: add", "i-00000003 InService/UNDESCRIBED");
+                .assertAlwaysReaches(
+                        3,
+                        "DISRUPT_ZONE",
+                        "sends: remove i-00000002",
+                        "sends: add",
+                        "i-00000003 InService/UNDESCRIBED");
     }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates groups that begin with a backup. Their nodes run the first restore at every boot. */
 @ExtendWith(QuietLog.class)
@@ -51,11 +52,44 @@ final class NewGroupSimulationTest {
                 List.of(), lines.stream().filter(it -> it.contains("EXCUSED")).toList());
     }
 
-    /** A random schedule of the shipped shape, in which no operator restores an empty file. One in three loses its group. */
+    @ParameterizedTest
+    @EnumSource(names = {"HOOKS", "RESTORE_FROM", "RECOVERY"})
+    void aGroupThatIsCreatedAgainWaitsForItsBackup(Plan.Option also) {
+        KeptSchedule.of(
+                        1,
+                        3,
+                        EtcdModel.Version.V3_5,
+                        140_000,
+                        Plan.Option.WAIT_IF_BACKUP_EXISTS,
+                        Plan.Option.RECORDING,
+                        also)
+                .at(90_000, Step.Kind.REPLACE_GROUP, 0, 1)
+                .at(89_000, Step.Kind.STORE_REFUSES, 0, 12)
+                .assertAlwaysReaches(
+                        1,
+                        "REPLACE_GROUP",
+                        "backup may have an earlier cluster",
+                        "backup has the earlier cluster",
+                        "all faults stop",
+                        "its etcd leads",
+                        "converged");
+    }
+
+    @Test
+    @Tag("slow")
+    void allInvariantsHoldInGroupsThatWaitIfABackupExists() {
+        assertEquals(Map.of(), new ParallelRun(1, 30, seed -> with(Plan.Option.WAIT_IF_BACKUP_EXISTS, seed)).failed);
+    }
+
     static Plan withOldBackup(long seed) {
+        return with(Plan.Option.RESTORE_FROM, seed);
+    }
+
+    /** A random schedule of the shipped shape, in which no operator restores an empty file. One in three loses its group. */
+    private static Plan with(Plan.Option option, long seed) {
         Plan plan = Plan.of(2 * seed, 3, 5);
         Set<Plan.Option> options = new HashSet<>(plan.options());
-        options.add(Plan.Option.RESTORE_FROM);
+        options.add(option);
         List<Step> steps = new ArrayList<>(plan.steps());
         steps.removeIf(it -> it.kind() == Step.Kind.RESTORE || it.kind() == Step.Kind.HANG_MAJORITY);
         if (seed % 3 == 0) {

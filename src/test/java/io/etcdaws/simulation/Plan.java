@@ -87,7 +87,9 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         /** {@code recovery.max-loss} has the value that the manual gives for failed hardware. */
         LONG_MAX_LOSS(0),
         /** EC2 does not say when an instance was terminated. */
-        EC2_OMITS_TIMES(0);
+        EC2_OMITS_TIMES(0),
+        /** {@code bootstrap.wait-if-backup-exists} is on. It is not drawn: see {@link NewGroupSimulationTest}. */
+        WAIT_IF_BACKUP_EXISTS(0);
 
         private final int oneIn;
 

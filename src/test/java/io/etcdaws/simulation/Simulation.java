@@ -33,6 +33,7 @@ import io.etcdaws.simulation.checker.LifecycleInvariants;
 import io.etcdaws.simulation.checker.LossCostsSeconds;
 import io.etcdaws.simulation.checker.LostClusterComesBack;
 import io.etcdaws.simulation.checker.MomentsAreExact;
+import io.etcdaws.simulation.checker.NoEmptyClusterBesideBackup;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
 import io.etcdaws.simulation.checker.RecentChanges;
@@ -144,7 +145,14 @@ public final class Simulation implements EtcdModel.Watcher {
                     new LifecycleInvariants(this).all(),
                     new JobInvariants(this).all(),
                     new ProgressInvariants(this).all(),
-                    List.of(losses, disputes, wrongSnapshots, firstRestores, recoveries, comeback))
+                    List.of(
+                            losses,
+                            disputes,
+                            wrongSnapshots,
+                            firstRestores,
+                            recoveries,
+                            comeback,
+                            new NoEmptyClusterBesideBackup(this)))
             .flatMap(List::stream)
             .toList();
     private final @Nullable Consumer<String> transcript;

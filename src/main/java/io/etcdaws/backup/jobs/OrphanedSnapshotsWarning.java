@@ -37,7 +37,9 @@ public final class OrphanedSnapshotsWarning implements RoundListener {
 
     /** Adds the warning to a run that may form a cluster. */
     public static RoundListener besides(RoundListener other, Settings settings, ActorSystem<?> system) {
-        return settings.snapshots().location().isEmpty() || settings.reconcile().mode() == Mode.PLAN
+        return settings.snapshots().location().isEmpty()
+                        || settings.policy().waitsIfBackupExists()
+                        || settings.reconcile().mode() == Mode.PLAN
                 ? other
                 : RoundListener.all(List.of(other, new OrphanedSnapshotsWarning(settings, system)));
     }

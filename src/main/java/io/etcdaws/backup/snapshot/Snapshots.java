@@ -104,6 +104,12 @@ public final class Snapshots {
                 .toList();
     }
 
+    /** The cluster with the newest file of a snapshot, usable or not. Without such a file, any cluster that has recorded changes. */
+    public Optional<ClusterId> latestCluster() throws IOException {
+        Optional<ClusterId> saved = ids(any -> true).map(SnapshotId::cluster).findFirst();
+        return saved.isPresent() ? saved : recordedClusters().stream().findFirst();
+    }
+
     /** For messages: where the changes of all clusters belong. */
     public String placeOfChanges() {
         return urlOf(ChangeFiles.directoryOf(prefix));

@@ -79,6 +79,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
     /** During a restore, or without quorum, a start of etcd may never succeed. The advice for the cluster knows where it helps. */
     private Fix toBringBack(Instance instance, PeerState state) {
         boolean dependsOnCluster = UnfinishedRestore.in(seen).isPresent()
+                || seen.earlierBackup().cluster().isPresent()
                 || seen.clusters().withoutQuorum().isPresent();
         return state instanceof NotServing && dependsOnCluster
                 ? Fix.of("follow the fix for the cluster")

@@ -15,6 +15,9 @@ enum Awaited implements TimeLimit.Command {
     AWS(
             ExitCode.AWS,
             "AWS did not answer all calls in that time. Raise --timeout, or check the network to the endpoints of Auto Scaling and EC2"),
+    BACKUP(
+            ExitCode.TIMED_OUT,
+            "the group's backup was still being listed. Raise --timeout, or check snapshot.location"),
     PEERS(ExitCode.TIMED_OUT, "this node was still asking etcd on the nodes of the group. Raise --timeout");
 
     final ExitCode exitCode;

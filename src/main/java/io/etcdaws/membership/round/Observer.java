@@ -4,7 +4,9 @@ import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
+import io.etcdaws.membership.rules.Forming;
 import io.etcdaws.membership.rules.Recheck;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -58,6 +60,8 @@ final class Observer {
     private record PeerProbed(PeerProber.Result result) implements Command {}
 
     private record LookedUp(GroupScanner.LookUpReply reply) implements Command {}
+
+    private record BackupRead(EarlierBackup backup) implements Command {}
 
     private record FilesRead(LocalFiles.Contents files) implements Command {}
 
@@ -191,37 +195,52 @@ final class Observer {
     private Behavior<Command> lookingUp(Task task, ObservationDraft draft, Probes probes) {
         LookUps needed = draft.lookUpsNeeded(ports.now(), ports.settings().lookUpMaxAge());
         if (needed.isEmpty() || task.request().lastGroup().isPresent()) {
-            return reading(task, draft, probes);
+            return searchingBackup(task, draft, probes);
         }
         progress.tell(Awaited.AWS);
         var replyTo = context.messageAdapter(GroupScanner.LookUpReply.class, LookedUp::new);
         scanner.tell(new GroupScanner.LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
         Function<GroupScanner.LookUpReply, Behavior<Command>> next = reply -> reply.fold(
-                found -> reading(task, draft.lookedUp(needed, found.found(), found.at()), probes),
+                found -> searchingBackup(task, draft.lookedUp(needed, found.found(), found.at()), probes),
                 failed -> fail(task, failed.failure()));
         return Supervisor.escalating(Command.class)
                 .onMessage(LookedUp.class, lookUp -> next.apply(lookUp.reply()))
                 .build();
     }
 
-    private Behavior<Command> reading(Task task, ObservationDraft draft, Probes probes) {
+    private Behavior<Command> searchingBackup(Task task, ObservationDraft draft, Probes probes) {
+        if (!Forming.needsBackup(draft.group(), draft.peers(), draft.self(), ports.policy())) {
+            return reading(task, draft, probes, EarlierBackup.UNREAD);
+        }
+        progress.tell(Awaited.BACKUP);
+        context.pipeToSelf(
+                ports.sources().backup().find(draft.self(), draft.group().name()),
+                (found, failure) ->
+                        new BackupRead(failure == null ? found : EarlierBackup.unreadable(failure.toString())));
+        return Supervisor.escalating(Command.class)
+                .onMessage(BackupRead.class, read -> reading(task, draft, probes, read.backup()))
+                .build();
+    }
+
+    private Behavior<Command> reading(Task task, ObservationDraft draft, Probes probes, EarlierBackup backup) {
         progress.tell(Awaited.DISK);
         context.pipeToSelf(
                 ports.onDisk(() -> new DiskReader(ports).readAfterProbes(draft.group())),
                 (files, failure) -> failure == null ? new FilesRead(files) : new FilesFailed(failure));
         return Supervisor.escalating(Command.class)
-                .onMessage(FilesRead.class, read -> finish(task, draft, probes, read.files()))
+                .onMessage(FilesRead.class, read -> finish(task, draft, probes, backup, read.files()))
                 .onMessage(FilesFailed.class, failed -> fail(task, failed.failure()))
                 .build();
     }
 
-    private Behavior<Command> finish(Task task, ObservationDraft draft, Probes probes, LocalFiles.Contents files) {
+    private Behavior<Command> finish(
+            Task task, ObservationDraft draft, Probes probes, EarlierBackup backup, LocalFiles.Contents files) {
         Instant now = ports.now();
         PauseSighting sighting = task.pause().in(draft.group(), now);
         Optional<Pause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
         ObservationDraft.Finished finished =
                 draft.finish(now, files.with(task.request().examination()), pause);
-        task.request().replyTo().tell(new Found(finished.seen(), finished.history(), probes.asked()));
+        task.request().replyTo().tell(new Found(finished.seen().with(backup), finished.history(), probes.asked()));
         return idle(task.id(), sighting);
     }
 

@@ -54,7 +54,8 @@ public record RunPorts(
             Function<ActorRef<NoticeWatcher.Event>, Behavior<NoticeWatcher.Command>> noticeWatcher,
             Behavior<GroupScanner.Command> groupScanner,
             Function<Endpoint, Behavior<PeerProber.Command>> prober,
-            Function<Address, Endpoint> endpoints) {}
+            Function<Address, Endpoint> endpoints,
+            BackupSource backup) {}
 
     boolean isPeriodic() {
         return settings.mode() == ReconcileSettings.Mode.PERIODIC;

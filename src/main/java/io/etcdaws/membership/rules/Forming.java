@@ -14,6 +14,8 @@ import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
@@ -27,6 +29,7 @@ import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -34,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -57,6 +61,7 @@ public record Forming(Observation observation, Policy policy) {
         return forming.startIfDataMayBeHidden()
                 .or(() -> GroupAdmission.ofSelf(observation, RULE))
                 .or(forming::waitForEarlierCluster)
+                .or(forming::waitForEarlierBackup)
                 .or(forming::waitForFirstRestore)
                 .or(forming::adoptFormingCluster)
                 .or(forming::waitForUnknownPeers)
@@ -139,6 +144,37 @@ public record Forming(Observation observation, Policy policy) {
                                 + " since it started. If they were started by mistake, restart etcd-aws")));
     }
 
+    /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
+    public static boolean needsBackup(Group group, Map<Address, PeerState> peers, Node self, Policy policy) {
+        return policy.waitsIfBackupExists()
+                && policy.role() == Policy.Role.MEMBER
+                && group.clusterTag().isEmpty()
+                && group.clusters(peers, self).isEmpty();
+    }
+
+    /** Only the id of the latest cluster gives the backup up. A flag that was forgotten in a unit names an older one, or none. */
+    private Optional<Decision> waitForEarlierBackup() {
+        if (!policy.waitsIfBackupExists() || observation.tag().isPresent()) {
+            return Optional.empty();
+        }
+        EarlierBackup backup = observation.earlierBackup();
+        if (backup.failure().isPresent()) {
+            return Optional.of(Wait.untilSafe(
+                    "the group's backup to be readable",
+                    "let this node read snapshot.location. If the group has never had a cluster, you can also turn bootstrap.wait-if-backup-exists off",
+                    RULE.because("the group's backup may have an earlier cluster ("
+                            + backup.failure().get() + ")")));
+        }
+        return backup.cluster()
+                .map(ClusterId::toString)
+                .filter(id -> !policy.givesUp(id))
+                .map(id -> awaitMember(
+                        id,
+                        RULE.because(
+                                "the group's backup has the earlier cluster " + id,
+                                "the group has no tag, and bootstrap.wait-if-backup-exists is on")));
+    }
+
     /** A group that begins with a backup gets an empty cluster only after an operator has given up another one. */
     private Optional<Decision> waitForFirstRestore() {
         return policy.restoreFrom()
@@ -203,8 +239,9 @@ public record Forming(Observation observation, Policy policy) {
 
     /** Starts etcd if the node may have data that is not visible. */
     private Optional<Decision> startIfDataMayBeHidden() {
-        boolean hadCluster =
-                bindingTag().isPresent() || observation.process().clusterSeen().isPresent();
+        boolean hadCluster = bindingTag().isPresent()
+                || waitForEarlierBackup().isPresent()
+                || observation.process().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(Transition.TERMINATING);
         boolean mayHaveData =
@@ -219,6 +256,11 @@ public record Forming(Observation observation, Policy policy) {
     }
 
     private Decision awaitMember(String cluster, String evidence) {
+        return awaitMember(
+                cluster, RULE.because("the group has had a cluster, but none of its members answers", evidence));
+    }
+
+    private Decision awaitMember(String cluster, Reason reason) {
         Optional<UnreadableMembers> running = UnreadableMembers.in(observation);
         if (running.isPresent()) {
             return running.get().await(RULE);
@@ -233,7 +275,7 @@ public record Forming(Observation observation, Policy policy) {
                 observation.reachesNoOther()
                         ? toReachAnotherNode().then(repair.after("if all other nodes have failed: "))
                         : repair,
-                RULE.because("the group has had a cluster, but none of its members answers", evidence));
+                reason);
     }
 
     private Fix toReachAnotherNode() {

@@ -108,6 +108,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.text("etcd.cluster-token"),
                 reader.flag("peers-file.unique-token") || reader.flag("peers-file.extended"),
                 restoreFrom(),
+                waitsIfBackupExists(),
                 overrides.periodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
 
@@ -252,6 +253,15 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
             throw reader.invalid(key, "empty unless snapshot.location is set, which records that it was used");
         }
         return url.map(it -> new Policy.RestoreFrom(it.toString(), acceptsLoss));
+    }
+
+    private boolean waitsIfBackupExists() {
+        String key = "bootstrap.wait-if-backup-exists";
+        boolean waits = reader.flag(key);
+        if (waits && reader.optionalText("snapshot.location").isEmpty()) {
+            throw reader.invalid(key, "false unless snapshot.location is set");
+        }
+        return waits;
     }
 
     private URI location(String text) {

@@ -1,5 +1,6 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.drill.LocalDrill;
 import io.etcdaws.backup.jobs.BackupStore;
@@ -191,6 +192,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                         settings,
                         system),
                 conditions,
+                EarlierBackupSearch.of(settings, system),
                 jobs.lastSnapshots(parts),
                 jobs::agreement,
                 metrics::awsCall,

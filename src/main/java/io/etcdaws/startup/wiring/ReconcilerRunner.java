@@ -1,5 +1,6 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
 import io.etcdaws.membership.Assembly;
 import io.etcdaws.membership.round.Reconciler;
@@ -48,7 +49,8 @@ public final class ReconcilerRunner {
                             settings,
                             system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
                             rounds,
-                            new OpenConditions())
+                            new OpenConditions(),
+                            EarlierBackupSearch.of(settings, context.getSystem()))
                     .reconciler(Optional.empty(), result);
         });
         return run(settings.start(reconciler), new Reconciler.Finish(), false, result);

@@ -1,6 +1,7 @@
 package io.etcdaws.it.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.it.KeyClient;
@@ -9,6 +10,8 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
+import io.etcdaws.sandbox.aws.CloudInstance;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -39,5 +42,72 @@ class EarlierGroupIT extends RecordingTest {
 
         assertEquals(100, KeyClient.keysIn(written).size());
         assertEquals(KeyClient.keysIn(written), KeyClient.keysIn(new KeyClient(node).all()), status::toString);
+    }
+
+    @Test
+    void aWaitingGroupGetsItsDataBackWithThePrintedRestore() {
+        LabGroup group = waitingGroup();
+        LabNode node = group.node(1);
+
+        String status = node.run("status").stdout();
+
+        assertFalse(status.contains("the new cluster"), status);
+        node.run(RestoringTest.adviceIn(status, "--yes")).succeeded();
+
+        awaitInService(group);
+        assertEquals("k\nold\n", etcdctl(group.node(2), "get k"));
+    }
+
+    @Test
+    void aWaitingGroupFormsAnEmptyClusterWithThePrintedCommandOnOneNode() {
+        LabGroup group = waitingGroup();
+        LabNode node = group.node(1);
+
+        String doctor = node.run("doctor").stdout();
+
+        String command = doctor.lines()
+                .map(String::strip)
+                .filter(it -> it.startsWith("etcd-aws --once"))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(doctor));
+        node.run(command.substring("etcd-aws ".length()).split(" ", -1)).succeeded();
+
+        awaitInService(group);
+        assertEquals("", etcdctl(group.node(2), "get k"));
+    }
+
+    /** Its first node has formed a cluster with the same settings, and is gone. Two new nodes wait at the launch hook. */
+    private LabGroup waitingGroup() {
+        LabGroup group = groupOf(1);
+        LabNode old = waitingIfBackupExists(group.node(0));
+        old.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(old));
+        etcdctl(old, "put k old");
+        old.run("snapshot", "save").succeeded();
+        old.terminate();
+
+        group.cloud().setHooks(true);
+        group.cloud().setDesired(2);
+        for (LabNode node : List.of(group.launch(), group.launch())) {
+            waitingIfBackupExists(node)
+                    .with("ETCD_AWS_RECONCILE_INTERVAL", "2s")
+                    .machine()
+                    .boot();
+            node.machine().supervise();
+        }
+        Awaitility.await("the heartbeats of the launch hooks")
+                .until(() -> group.aws().requests().getOrDefault("RecordLifecycleActionHeartbeat", 0L) >= 2);
+        assertFalse(Files.exists(group.node(1).peersFile()));
+        return group;
+    }
+
+    private LabNode waitingIfBackupExists(LabNode node) {
+        return backedUp(node).with("ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS", "true");
+    }
+
+    private static void awaitInService(LabGroup group) {
+        LabGroup.awaitMembers(List.of(group.node(1), group.node(2)));
+        Awaitility.await("the end of the launch hooks")
+                .until(() -> group.cloud().inGroup().stream().allMatch(CloudInstance::inService));
     }
 }

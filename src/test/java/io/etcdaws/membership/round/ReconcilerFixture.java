@@ -195,7 +195,8 @@ abstract class ReconcilerFixture {
                 },
                 playedBy(aws),
                 peer -> probers.apply(peer),
-                address -> endpoints.apply(address));
+                address -> endpoints.apply(address),
+                BackupSource.UNUSED);
     }
 
     Actuators actuators() {

@@ -2,7 +2,11 @@ package io.etcdaws.membership.rules;
 
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static io.etcdaws.membership.rules.Decisions.assertFile;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,5 +91,24 @@ class FormingTest {
         scene.nodes("a not-serving", "b not-serving", "c not-serving");
         assertDecides(
                 "form-new-cluster", "write tag forming f277d8757b7224cc replaces c1", "gave up cluster c1", scene);
+    }
+
+    @Test
+    void anEmptyBackupChangesNothing() {
+        Scene scene = Scene.of("a").nodes("a not-serving").set("backup", "none");
+        Decision usual = scene.decide();
+        assertInstanceOf(Decision.WritePeersFile.class, usual);
+        assertEquals(usual, scene.set("wait-if-backup-exists", "true").decide());
+    }
+
+    @Test
+    void itsOwnBackupDoesNotHoldBackANodeWhoseDataIsHidden() {
+        Scene scene = Scene.of("a")
+                .nodes("a not-serving")
+                .data("unknown")
+                .set("peers-file", "true")
+                .set("backup", "c1")
+                .set("wait-if-backup-exists", "true");
+        assertEquals(Rule.START_WITH_OWN_DATA, scene.decide().reason().rule());
     }
 }

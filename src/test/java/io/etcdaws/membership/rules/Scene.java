@@ -5,6 +5,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
@@ -80,6 +81,8 @@ public final class Scene {
     private Role role = Role.MEMBER;
     private JoinAs joinAs = JoinAs.AUTO;
     private Optional<String> givenUp = Optional.empty();
+    private boolean waitsIfBackupExists = false;
+    private EarlierBackup backup = EarlierBackup.UNREAD;
     private boolean periodic = false;
     private boolean settled = false;
     private Optional<Notice> notice = Optional.empty();
@@ -127,6 +130,9 @@ public final class Scene {
             case "role" -> role = Lines.choice(Role.class, value);
             case "join-as" -> joinAs = Lines.choice(JoinAs.class, value);
             case "force-empty-cluster" -> givenUp = Optional.of(value);
+            case "wait-if-backup-exists" -> waitsIfBackupExists = Boolean.parseBoolean(value);
+            case "backup" ->
+                backup = value.equals("none") ? EarlierBackup.NONE : EarlierBackup.of(ClusterId.parseHex(value));
             case "notice" -> notice(Lines.choice(Notice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);
@@ -323,7 +329,8 @@ public final class Scene {
     }
 
     public Policy policy() {
-        return policy(role, joinAs, givenUp, periodic);
+        Policy usual = policy(role, joinAs, givenUp, periodic);
+        return waitsIfBackupExists ? Samples.waitingIfBackupExists(usual) : usual;
     }
 
     public static Policy policy(Role role, JoinAs joinAs, Optional<String> givenUp, boolean periodic) {
@@ -361,17 +368,18 @@ public final class Scene {
                 .forEach(member -> defaultSighting(member, group).ifPresent(it -> all.put(member.id(), it)));
         all.putAll(sightings);
         return new Observation(
-                NOW,
-                self,
-                group,
-                scannedAt.minus(stableFor),
-                scannedAt,
-                scans,
-                data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY),
-                peersFile,
-                states,
-                all,
-                process(group));
+                        NOW,
+                        self,
+                        group,
+                        scannedAt.minus(stableFor),
+                        scannedAt,
+                        scans,
+                        data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY),
+                        peersFile,
+                        states,
+                        all,
+                        process(group))
+                .with(backup);
     }
 
     private ProcessFacts process(Group group) {

@@ -100,6 +100,7 @@ final class SettingsTest {
             bootstrap.stable-margin       | 6s                    | policy.stableMargin            | PT5S -> PT6S
             bootstrap.restore-from        | s3://old/etcd         | policy.restoreFrom.url         | none -> s3://old/etcd
             bootstrap.accept-data-loss    | true                  | policy.restoreFrom.acceptsLoss | none -> true
+            bootstrap.wait-if-backup-exists | true                | policy.waitsIfBackupExists     | false -> true
                                           |                       | policy.givenUp                 | none -> none
                                           |                       | policy.overrulesTag            | false -> false
             membership.join-as            | learner               | policy.joinAs                  | AUTO -> LEARNER
@@ -159,11 +160,11 @@ final class SettingsTest {
         }
     }
 
-    @Test
-    void aFirstRestoreRequiresAStoreForItsMark() {
+    @ParameterizedTest
+    @CsvSource({"RESTORE_FROM, s3://old/etcd", "WAIT_IF_BACKUP_EXISTS, true"})
+    void aNewGroupCanOnlyKnowItsPastWithAStore(String name, String value) {
         String message = String.valueOf(assertThrows(
-                        ConfigurationException.class,
-                        () -> load(Map.of("ETCD_AWS_BOOTSTRAP_RESTORE_FROM", "s3://old/etcd")))
+                        ConfigurationException.class, () -> load(Map.of("ETCD_AWS_BOOTSTRAP_" + name, value)))
                 .getMessage());
 
         assertTrue(message.contains("unless snapshot.location is set"), message);

@@ -1,6 +1,7 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.membership.observe.GroupScanner;
@@ -10,6 +11,7 @@ import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.round.Actuators;
+import io.etcdaws.membership.round.BackupSource;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.Round;
@@ -217,7 +219,10 @@ public final class Program {
                 subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
                 GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
                 peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT),
-                Samples::endpoint);
+                Samples::endpoint,
+                mode == Mode.PLAN
+                        ? BackupSource.UNUSED
+                        : new EarlierBackupSearch(self -> world.store.portOf(this), AWS_SETTINGS.callTimeout()));
     }
 
     private Actuators actuators(AwsPort aws, EtcdPort etcd, DiskPort disk) {
@@ -238,7 +243,7 @@ public final class Program {
     }
 
     public Policy policy() {
-        return Samples.policy(
+        Policy usual = Samples.policy(
                 Policy.Role.MEMBER,
                 world.plan.has(Option.JOIN_AS_VOTER) ? Policy.JoinAs.VOTER : Policy.JoinAs.AUTO,
                 REMOVE_AFTER,
@@ -252,6 +257,7 @@ public final class Program {
                                 .with("takeOverAfter", TAKE_OVER_AFTER)
                                 .build())
                         : Optional.empty());
+        return world.plan.has(Option.WAIT_IF_BACKUP_EXISTS) ? Samples.waitingIfBackupExists(usual) : usual;
     }
 
     static ReconcileSettings settings(Mode mode) {

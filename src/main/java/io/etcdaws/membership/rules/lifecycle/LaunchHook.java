@@ -71,6 +71,7 @@ public final class LaunchHook {
     private static boolean hasHadCluster(FoundClusters found, Observation seen) {
         return seen.tag().filter(tag -> !tag.forming()).isPresent()
                 || !found.ids().isEmpty()
+                || seen.earlierBackup().cluster().isPresent()
                 || seen.process().clusterSeen().isPresent();
     }
 

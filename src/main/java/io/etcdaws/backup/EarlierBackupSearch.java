@@ -1,0 +1,55 @@
+package io.etcdaws.backup;
+
+import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.membership.round.BackupSource;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Lists the backup of a group for {@code bootstrap.wait-if-backup-exists}.
+ *
+ * @param opener opens a store for each search, which closes it
+ */
+public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration limit) implements BackupSource {
+    public static EarlierBackupSearch of(Settings settings, ActorSystem<?> system) {
+        return new EarlierBackupSearch(
+                self -> SnapshotStores.open(
+                        settings.snapshots().location().orElseThrow(), settings, self.region(), system),
+                settings.aws().callTimeout());
+    }
+
+    @Override
+    public CompletionStage<EarlierBackup> find(Node self, String group) {
+        return Threads.start("earlier-backup", () -> read(self, group)).result();
+    }
+
+    /** Blocks. */
+    public EarlierBackup read(Node self, String group) {
+        String late = "the store did not answer within " + Describe.duration(limit);
+        try {
+            return Threads.within("list-backup", limit, late, () -> list(self, group));
+        } catch (IOException e) {
+            return EarlierBackup.unreadable(FileErrors.describe(e));
+        }
+    }
+
+    private EarlierBackup list(Node self, String group) throws IOException {
+        try (SnapshotStore store = opener.apply(self)) {
+            return Snapshots.of(store, group)
+                    .latestCluster()
+                    .map(EarlierBackup::of)
+                    .orElse(EarlierBackup.NONE);
+        }
+    }
+}

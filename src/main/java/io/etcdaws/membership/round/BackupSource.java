@@ -1,0 +1,16 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.aws.Node;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Looks for an earlier cluster in the backup of a group. */
+@FunctionalInterface
+public interface BackupSource {
+    /** For a command that decides nothing about the start of etcd. */
+    BackupSource UNUSED = (self, group) -> CompletableFuture.completedFuture(EarlierBackup.UNREAD);
+
+    /** Has a deadline. A failure of the store is part of the result. */
+    CompletionStage<EarlierBackup> find(Node self, String group);
+}
