@@ -10,6 +10,7 @@ import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -50,6 +51,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
                 list.fail(CheckName.NODES, instance.id() + " " + state.describe(), toBringBack(instance, state));
             }
         }
+        seen.clusters().withQuorum().ifPresent(this::checkUndescribedMembers);
         list.end(CheckName.NODES, "etcd on each node answers this one, and is connected to the others");
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
         if (seen.clusters().kind() == FoundClusters.Kind.NOTHING && restore.isPresent()) {
@@ -74,6 +76,20 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
             list.end(CheckName.CLUSTER, "it has quorum");
         }
         checkVersions();
+    }
+
+    /** No rule removes such a member, and its replacement may have to wait for that. */
+    private void checkUndescribedMembers(ClusterView view) {
+        for (Member member : view.members()) {
+            if (!seen.expects(member) && NodeFault.of(member, view, seen) == NodeFault.INSTANCE_UNDESCRIBED) {
+                list.fail(
+                        CheckName.NODES,
+                        member + " is down, and stays a member because EC2 does not answer for its instance",
+                        Fix.of(
+                                "wait if its zone is disrupted. To let its replacement join now, remove the member",
+                                ToolCommand.removeMember(member.id())));
+            }
+        }
     }
 
     /** During a restore, or without quorum, a start of etcd may never succeed. The advice for the cluster knows where it helps. */

@@ -37,19 +37,15 @@ class DisruptedZoneIT extends WholeProgramTest {
 
         Processes.Result waited = replacement.run("--once", "--timeout", "15s");
         String status = survivor.run("status").stdout();
-        System.out.println(waited + status);
 
         assertNotEquals(0, waited.exitCode(), waited::toString);
         assertTrue(LabGroup.members(survivor).containsKey(lost.peerUrl()), waited::toString);
-        assertTrue(status.contains("A zone is disrupted"), status);
 
-        String listed = survivor.etcdctl("member", "list")
-                .succeeded()
-                .lines()
-                .filter(it -> it.contains(lost.id()))
+        String advice = status.lines()
+                .filter(it -> it.contains("etcdctl member remove"))
                 .findFirst()
-                .orElseThrow();
-        survivor.changeMembers("member", "remove", listed.split(",", 2)[0]);
+                .orElseThrow(() -> new AssertionError(status));
+        survivor.changeMembers(advice.strip().substring("etcdctl ".length()).split(" ", -1));
         replacement.decideAndStartEtcd();
         LabGroup.awaitMembers(List.of(survivor, group.node(1), replacement));
     }
