@@ -18,9 +18,12 @@ variable "name" {
 locals {
   # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, and descriptions, which variables.tf has.
   for_people = "/(?m)^ {0,12}#.*\\n|^Metadata:\\n(?: .*\\n)+|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
-  # It also indents the first four levels by one space instead of two, and leaves out the space that begins a flow mapping.
-  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?|(\\{) ([A-Z]\\w+: )/"
-  template    = replace(replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, ""), local.indentation, "$1$2$3$4$5$6")
+  # It also does not indent lists, indents the first seven levels by one space, and leaves out spaces inside brackets.
+  lists       = "/(?m)^  ( {0,10}- )/"
+  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?/"
+  in_brackets = "/([{,]) ([A-Z]\\w+: |![A-Z]|')|(['\\w\\]]) (\\})/"
+  essential   = replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, "")
+  template    = replace(replace(replace(local.essential, local.lists, "$1"), local.indentation, "$1$2$3$4$5$6$7"), local.in_brackets, "$1$2$3$4")
 
   parameters = {
     ClusterSize              = var.ClusterSize

@@ -518,8 +518,9 @@ class TemplatesTest(unittest.TestCase):
     def test_theTerraformModuleSendsTheSameStackWithRoomToGrow(self) -> None:
         (pattern,) = re.findall(r"for_people = (.*)", (ROOT / "terraform/main.tf").read_text())
         sent = re.sub(json.loads(pattern).strip("/"), "", (TEMPLATES / "etcd-peers.yaml").read_text())
-        (pattern,) = re.findall(r"indentation = (.*)", (ROOT / "terraform/main.tf").read_text())
-        sent = re.sub(json.loads(pattern).strip("/"), r"\1\2\3\4\5\6", sent)
+        for name in ("lists", "indentation", "in_brackets"):
+            (pattern,) = re.findall(rf"{name} += (.*)", (ROOT / "terraform/main.tf").read_text())
+            sent = re.sub(json.loads(pattern).strip("/"), lambda match: "".join(match.groups("")), sent)
         expected = load("etcd-peers")
         del expected["Metadata"]
         for each in (*expected["Parameters"].values(), *expected["Outputs"].values()):
