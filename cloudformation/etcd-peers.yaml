@@ -141,8 +141,8 @@ Parameters:
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
     Description: >-
-      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, nodes cannot read the
-      snapshots of the old key unless its policy allows it.
+      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, keep the old key
+      enabled, because older files still need it.
     ConstraintDescription: must be the ARN of a KMS key, or empty.
   CopyBucket:
     Type: String
@@ -592,6 +592,15 @@ Resources:
               Action: [kms:GenerateDataKey, kms:Decrypt]
               Resource: !Ref SnapshotKmsKey
             - !Ref AWS::NoValue
+          # A file keeps its key when the bucket gets another one, or none.
+          - Sid: DecryptSnapshots
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: !Sub 'arn:${AWS::Partition}:kms:*:*:key/*'
+            Condition:
+              StringLike:
+                kms:ViaService: s3.*
+                kms:EncryptionContext:aws:s3:arn: [!Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}', !Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}/*']
   # The added slashes keep Fn::Select from failing on an empty URL.
   RestorePolicy:
     Type: AWS::IAM::RolePolicy

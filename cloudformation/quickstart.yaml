@@ -170,8 +170,8 @@ Parameters:
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
     Description: >-
-      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, nodes cannot read the
-      snapshots of the old key unless its policy allows it.
+      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, keep the old key
+      enabled, because older files still need it.
     ConstraintDescription: must be the ARN of a KMS key, or empty.
   CopyBucket:
     Type: String

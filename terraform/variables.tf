@@ -94,7 +94,7 @@ variable "SnapshotVersionDays" {
 }
 
 variable "SnapshotKmsKey" {
-  description = "The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, nodes cannot read the snapshots of the old key unless its policy allows it."
+  description = "The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, keep the old key enabled, because older files still need it."
   type        = string
   default     = null
 }

@@ -2,6 +2,7 @@
 
 import fnmatch
 import unittest
+from collections.abc import Iterable
 from typing import Any
 
 from dependencies import Graph
@@ -34,6 +35,20 @@ def properties(stack: Rendering, reference: str) -> Any:
 def actions(statements: list[Any], resource: str, effect: str = "Allow") -> set[str]:
     matching = [each for each in statements if any(fnmatch.fnmatchcase(resource, pattern) for pattern in listed(each["Resource"]))]
     return {action for each in matching if each["Effect"] == effect for action in listed(each["Action"])}
+
+
+def conditions_to_decrypt(statements: Iterable[Any], key: str) -> list[Any]:
+    return [each.get("Condition") for each in statements if "kms:Decrypt" in actions([each], key)]
+
+
+def only_files_of(bucket: str) -> Any:
+    return {"StringLike": {"kms:ViaService": "s3.*", "kms:EncryptionContext:aws:s3:arn": [f"arn:aws:s3:::{bucket}", f"arn:aws:s3:::{bucket}/*"]}}
+
+
+class EarlierKeyTest(unittest.TestCase):
+    def test_membersDecryptTheFilesOfAnEarlierKeyAndNothingElse(self) -> None:
+        for key in ("", f"{KEY}2"):
+            self.assertEqual([only_files_of(PSEUDO["SnapshotBucket"])], conditions_to_decrypt(members(SnapshotKmsKey=key).statements(), KEY))
 
 
 class ZoneTest(unittest.TestCase):
@@ -79,8 +94,7 @@ class RestoreFromTest(unittest.TestCase):
                 self.assertEqual(allowed, actions(statements, f"arn:aws:s3:::{resource}"))
             self.assertEqual(set(), actions(statements, "arn:aws:s3:::older/file"))
             self.assertEqual({"kms:Decrypt"}, actions(statements, COPY_KEY))
-            (condition,) = (each["Condition"]["StringLike"] for each in statements if each["Action"] == "kms:Decrypt")
-            self.assertEqual(["arn:aws:s3:::old", "arn:aws:s3:::old/*"], condition["kms:EncryptionContext:aws:s3:arn"])
+            self.assertEqual([only_files_of(PSEUDO["SnapshotBucket"]), only_files_of("old")], conditions_to_decrypt(statements, COPY_KEY))
 
     def test_aLossIsAcceptedOnlyOnRequest(self) -> None:
         self.assertNotIn("DATA_LOSS", members(RestoreFrom="s3://old/etcd").user_data())

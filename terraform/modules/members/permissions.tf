@@ -91,9 +91,9 @@ locals {
       Action   = ["s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning", "s3:GetObject", "s3:GetObjectVersion"]
       Resource = [bucket, "${bucket}/*"]
     }],
-    # The files may have several keys, in any region and account. With a bucket key, the context is the bucket.
-    [for bucket in local.source_buckets : {
-      Sid       = "DecryptTheSource"
+    # A file keeps its key when the bucket gets another one, or none. With a bucket key, the context is the bucket.
+    [for number, bucket in concat(["${local.s3_arn}${module.backup.bucket}"], local.source_buckets) : {
+      Sid       = ["DecryptSnapshots", "DecryptTheSource"][number]
       Action    = ["kms:Decrypt"]
       Resource  = ["arn:${local.partition}:kms:*:*:key/*"]
       Condition = { StringLike = { "kms:ViaService" = "s3.*", "kms:EncryptionContext:aws:s3:arn" = [bucket, "${bucket}/*"] } }

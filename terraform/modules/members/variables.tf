@@ -150,7 +150,7 @@ variable "session_manager" {
 }
 
 variable "kms_key_arns" {
-  description = "Your own KMS keys for the volumes, the backup and the TLS secrets. The key for the volumes must allow the service-linked role of Auto Scaling, or no instance starts."
+  description = "Your own KMS keys for the volumes, the backup and the TLS secrets. The key for the volumes must allow the service-linked role of Auto Scaling, or no instance starts. After a change, keep the old keys enabled, because older files still need them."
   type        = object({ volumes = optional(string), backup = optional(string), tls = optional(string) })
   default     = {}
   nullable    = false

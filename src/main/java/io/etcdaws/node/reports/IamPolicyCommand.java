@@ -13,7 +13,9 @@ import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.SnapshotLocations;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Prints the least-privilege IAM policy for a task. */
@@ -138,14 +140,30 @@ public final class IamPolicyCommand implements Query {
 
     /** One line for each key, so that a policy fits on a screen. */
     private static String render(Statement statement) {
-        List<String> resources = statement.resources();
         List<String> keys = new ArrayList<>(List.of(
                 "\"Sid\": " + quote(statement.sid()),
                 "\"Effect\": \"Allow\"",
                 "\"Action\": " + array(statement.actions()),
-                "\"Resource\": " + (resources.size() == 1 ? quote(resources.get(0)) : array(resources))));
-        statement.condition().ifPresent(condition -> keys.add("\"Condition\": " + condition));
+                "\"Resource\": " + textOrArray(statement.resources())));
+        if (!statement.conditions().isEmpty()) {
+            keys.add("\"Condition\": " + renderConditions(statement.conditions()));
+        }
         return "    {\n      " + String.join(",\n      ", keys) + "\n    }";
+    }
+
+    private static String renderConditions(List<Statement.KeyCondition> conditions) {
+        Map<String, String> byOperator = new LinkedHashMap<>();
+        for (Statement.KeyCondition condition : conditions) {
+            String entry = quote(condition.key()) + ": " + textOrArray(condition.values());
+            byOperator.merge(condition.operator(), entry, (first, second) -> first + ", " + second);
+        }
+        return byOperator.entrySet().stream()
+                .map(operator -> quote(operator.getKey()) + ": {" + operator.getValue() + "}")
+                .collect(Collectors.joining(", ", "{", "}"));
+    }
+
+    private static String textOrArray(List<String> texts) {
+        return texts.size() == 1 ? quote(texts.get(0)) : array(texts);
     }
 
     private static String array(List<String> texts) {

@@ -31,7 +31,7 @@ class IamPolicyCommandTest {
         "once, SeeTheGroup",
         "metrics, SendMetrics",
         "--group plan audit, SendAuditLines SendFailuresAndCopies",
-        "snapshots --bucket b --kms-key arn:aws:kms:us-east-1:123456789012:key/c, ListSnapshots KeepSnapshots EncryptSnapshots"
+        "snapshots --bucket b --kms-key arn:aws:kms:us-east-1:123456789012:key/c, ListSnapshots KeepSnapshots EncryptSnapshots DecryptSnapshots"
     })
     void eachTaskGetsOnlyItsStatements(String arguments, String sids) {
         assertEquals(sids, String.join(" ", each("Sid", arguments)));
@@ -44,11 +44,28 @@ class IamPolicyCommandTest {
                 each("Resource", "install --partition aws-cn --region cn-north-1 --account 1 --group 'a\", \"*\\'"));
     }
 
+    @Test
+    void anyKeyDecryptsOnlyTheFilesOfTheLocationWhoseNameStaysText() {
+        assertEquals(ExitCode.DONE, commandLines.run("iam-policy snapshots --bucket 'b/a\"'"));
+        assertEquals(
+                """
+                {"StringLike":{"kms:ViaService":"s3.*","kms:EncryptionContext:aws:s3:arn":["arn:aws:s3:::b","arn:aws:s3:::b/a\\"/*"]}}""",
+                commandLines
+                        .json()
+                        .getAsJsonObject()
+                        .getAsJsonArray("Statement")
+                        .get(2)
+                        .getAsJsonObject()
+                        .get("Condition")
+                        .toString());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"b/etcd", "b/etcd/", "s3://b/etcd"})
     void eachSpellingOfALocationGivesTheSameResources(String location) {
         assertEquals(
-                List.of("arn:aws:s3:::b", "arn:aws:s3:::b/etcd/*"), each("Resource", "snapshots --bucket " + location));
+                List.of("arn:aws:s3:::b", "arn:aws:s3:::b/etcd/*", "arn:aws:kms:*:*:key/*"),
+                each("Resource", "snapshots --bucket " + location));
     }
 
     @ParameterizedTest

@@ -27,9 +27,13 @@ public record Permissions(String partition, String region, String account, Strin
         }
         if (tagsGroup) {
             statements.add(allow("TagTheGroup", groupArn, "autoscaling:CreateOrUpdateTags")
-                    .onlyIf("{\"ForAllValues:StringEquals\": {\"aws:TagKeys\": "
-                            + "[\"etcd-aws:cluster-id\", \"etcd-aws:pause\", \"etcd-aws:pause-seen\"]},"
-                            + " \"Null\": {\"aws:TagKeys\": \"false\"}}"));
+                    .onlyIf(
+                            "ForAllValues:StringEquals",
+                            "aws:TagKeys",
+                            "etcd-aws:cluster-id",
+                            "etcd-aws:pause",
+                            "etcd-aws:pause-seen")
+                    .onlyIf("Null", "aws:TagKeys", "false"));
         }
         return List.copyOf(statements);
     }
@@ -54,7 +58,7 @@ public record Permissions(String partition, String region, String account, Strin
 
     public List<Statement> metrics() {
         return List.of(allow("SendMetrics", ALL, "cloudwatch:PutMetricData")
-                .onlyIf("{\"StringEquals\": {\"cloudwatch:namespace\": \"etcd-aws\"}}"));
+                .onlyIf("StringEquals", "cloudwatch:namespace", "etcd-aws"));
     }
 
     public List<Statement> audit() {
@@ -65,23 +69,21 @@ public record Permissions(String partition, String region, String account, Strin
                         "SendFailuresAndCopies",
                         List.of("logs:CreateLogStream", "logs:PutLogEvents"),
                         List.of(log + ":log-stream:setup/*", log + "/*:log-stream:*"),
-                        Optional.empty()));
+                        List.of()));
     }
 
     /** The location is a bucket with an optional prefix. */
     public List<Statement> snapshots(String location, Optional<String> kmsKeyArn) {
         String path = location.replaceAll("/+$", "");
         String s3 = "arn:" + partition + ":s3:::";
+        String bucket = s3 + path.split("/", 2)[0];
+        String files = s3 + path + "/*";
         List<Statement> statements = new ArrayList<>();
-        statements.add(allow(
-                "ListSnapshots",
-                s3 + path.split("/", 2)[0],
-                "s3:ListBucket",
-                "s3:ListBucketVersions",
-                "s3:GetBucketVersioning"));
+        statements.add(
+                allow("ListSnapshots", bucket, "s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning"));
         statements.add(allow(
                 "KeepSnapshots",
-                s3 + path + "/*",
+                files,
                 "s3:GetObject",
                 "s3:GetObjectVersion",
                 "s3:PutObject",
@@ -89,6 +91,10 @@ public record Permissions(String partition, String region, String account, Strin
                 "s3:AbortMultipartUpload"));
         kmsKeyArn.ifPresent(
                 key -> statements.add(allow("EncryptSnapshots", key, "kms:GenerateDataKey", "kms:Decrypt")));
+        // A file keeps its key when the bucket gets another one, or none. With a bucket key, the context is the bucket.
+        statements.add(allow("DecryptSnapshots", "arn:" + partition + ":kms:*:*:key/*", "kms:Decrypt")
+                .onlyIf("StringLike", "kms:ViaService", "s3.*")
+                .onlyIf("StringLike", "kms:EncryptionContext:aws:s3:arn", bucket, files));
         return List.copyOf(statements);
     }
 

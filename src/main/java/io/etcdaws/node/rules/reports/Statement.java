@@ -1,19 +1,23 @@
 package io.etcdaws.node.rules.reports;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * A statement of an IAM policy, which allows actions.
- *
- * @param condition a JSON object
- */
-public record Statement(String sid, List<String> actions, List<String> resources, Optional<String> condition) {
+/** A statement of an IAM policy, which allows actions if all its conditions hold. */
+public record Statement(String sid, List<String> actions, List<String> resources, List<KeyCondition> conditions) {
+    /** Compares a key of the request with the values. */
+    public record KeyCondition(String operator, String key, List<String> values) {}
+
     static Statement allow(String sid, String resource, String... actions) {
-        return new Statement(sid, List.of(actions), List.of(resource), Optional.empty());
+        return new Statement(sid, List.of(actions), List.of(resource), List.of());
     }
 
-    Statement onlyIf(String json) {
-        return new Statement(sid, actions, resources, Optional.of(json));
+    Statement onlyIf(String operator, String key, String... values) {
+        KeyCondition added = new KeyCondition(operator, key, List.of(values));
+        return new Statement(
+                sid,
+                actions,
+                resources,
+                Stream.concat(conditions.stream(), Stream.of(added)).toList());
     }
 }
