@@ -28,6 +28,13 @@ class ParametersTest(OperatorTest):
         (uploaded,) = self.client("s3").list_objects_v2(Bucket="here", Prefix="a/templates/")["Contents"]
         self.assertIn(f"--template-url https://here.s3.us-east-1.amazonaws.com/{uploaded['Key']} ", self.calls.read_text())
 
+    def test_anUpdateDoesNotReplaceTheTagsOfTheStack(self) -> None:
+        for _ in range(2):
+            self.deploy_stack("network")
+        creation, update = (call for call in self.calls.read_text().splitlines() if "create-change-set" in call)
+        self.assertIn("--tags Key=etcd-aws:stack,Value=etcd", creation)
+        self.assertNotIn("--tags", update)
+
     def test_aKeyThatNoTemplateCanHaveIsRefused(self) -> None:
         for key in ("", 'Tls"'):
             self.assertIn("only letters and digits in KEY", self.deploy_stack("etcd-peers", "--parameter", f"{key}=no", code=2))

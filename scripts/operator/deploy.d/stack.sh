@@ -71,15 +71,17 @@ show_validation_errors() { # CHANGE-SET
 }
 
 apply_stack() {
-    local change_set parameters reason start
+    local change_set parameters reason start tags=""
     template_option=(--template-body "file://$template")
     upload_all
     delete_failed_creation
     parameters=$(parameter_options | paste -sd, -)
     change_set=deploy-$(date -u +%Y%m%dT%H%M%SZ)
+    # In an update, these tags would replace those that the operator has added.
+    if [[ $type == CREATE ]]; then tags=Key=etcd-aws:stack,Value=$stack; fi
     aws cloudformation create-change-set --stack-name "$stack" --change-set-name "$change_set" --change-set-type "$type" \
         "${template_option[@]}" --parameters "[$parameters]" --capabilities CAPABILITY_IAM CAPABILITY_AUTO_EXPAND \
-        --tags "Key=etcd-aws:stack,Value=$stack" >/dev/null || fail 1 "CloudFormation refused the change set, for the reason above"
+        ${tags:+--tags "$tags"} >/dev/null || fail 1 "CloudFormation refused the change set, for the reason above"
     if ! aws cloudformation wait change-set-create-complete --stack-name "$stack" --change-set-name "$change_set"; then
         reason=$(aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --query StatusReason --output text)
         if [[ $reason == *EarlyValidation* ]] && ! show_validation_errors "$change_set" >&2; then
