@@ -934,6 +934,9 @@ Resources:
                   request cloudformation -d 'Action=SignalResource&Version=2010-05-15&Status=FAILURE' \
                       -d 'StackName=${AWS::StackName}&LogicalResourceId=Group' -d "UniqueId=$id" \
                       'https://cloudformation.${AWS::Region}.${AWS::URLSuffix}/'
+                  request autoscaling --retry-all-errors --retry-delay 2 -d 'Action=CompleteLifecycleAction&Version=2011-01-01' \
+                      -d 'LifecycleHookName=etcd-aws-launch&LifecycleActionResult=ABANDON&AutoScalingGroupName=${AWS::StackName}' \
+                      -d "InstanceId=$id" 'https://autoscaling.${AWS::Region}.${AWS::URLSuffix}/'
               }
               work=$(mktemp -d) step='download ${BundleUrl}'
               exec 3>&2 2>"$work/errors"

@@ -482,10 +482,10 @@ class TemplatesTest(unittest.TestCase):
                 self.assertEqual(("HTTP", "2381", "/readyz"), tuple(target[f"HealthCheck{part}"] for part in ("Protocol", "Port", "Path")))
 
     def test_aProxyIsInstalledAsAMember(self) -> None:
-        """test_cloud_init.py runs the user data of members. Only they have log groups."""
+        """test_cloud_init.py runs the user data of members. Only they have log groups and a launch hook."""
         texts = [renderings(name)[0].user_data() for name in ("etcd-peers", "etcd-proxy")]
         first, second = (text.split("etcd-aws setup")[0] for text in texts)
-        self.assertEqual(re.sub(r"(?s)    logs\(\) .*?    done\n", "", first), second)
+        self.assertEqual(re.sub(r"(?s)    logs\(\) .*?    done\n|    request autoscaling .*?/'\n", "", first), second)
 
     def test_everyMachineHasAClockThatItReachesAndCanBeEntered(self) -> None:
         for name in ("etcd-peers", "etcd-proxy"):

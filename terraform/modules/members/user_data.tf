@@ -34,6 +34,7 @@ locals {
       role       = role
       region     = local.region
       dns_suffix = data.aws_partition.current.dns_suffix
+      group_name = var.name
       bundle     = var.bundle
       log_groups = own.log_groups
       # Each value is in single quotes, so that the shell expands nothing in it.
