@@ -7,7 +7,7 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: { default: Cluster }
-        Parameters: [ClusterSize, Settings, ClusterToken]
+        Parameters: [ClusterSize, Settings, DeletionProtection, ClusterToken]
       - Label: { default: Network }
         Parameters: [VpcId, SubnetIds]
       - Label: { default: Instances }
@@ -45,6 +45,14 @@ Parameters:
       ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See
       docs/configuration.md.
     ConstraintDescription: must be one line of ASCII text.
+  DeletionProtection:
+    Type: String
+    Default: ''
+    AllowedValues: ['', 'no', 'yes']
+    Description: >-
+      If `yes`, AWS refuses to delete the auto scaling group, and a group that is created again waits for a restore. Set it
+      in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection.
+      Turning it on or off replaces the instances one by one.
   ClusterToken:
     Type: String
     Default: ''
@@ -394,6 +402,9 @@ Conditions:
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
   HasSettings: !Not [!Equals [!Ref Settings, '']]
+  SetsProtection: !Not [!Equals [!Ref DeletionProtection, '']]
+  IsProtected: !Equals [!Ref DeletionProtection, 'yes']
+  Waits: !And [!Condition IsProtected, !Condition HasSnapshots]
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarms: !Equals [!Ref Alarms, 'yes']
@@ -964,7 +975,7 @@ Resources:
               etcd-aws setup --role member \
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
-                  --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
+                  --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption}${WaitOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
                   --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${SettingsOption}
             # The certificates must contain the names that clients connect to. Without a load balancer, health and metrics stay
             # on the loopback interface.
@@ -981,6 +992,7 @@ Resources:
               SnapshotOption: !If [HasSnapshots, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']
               RestoreOption: !If [HasRestore, !Sub ' --set ''ETCD_AWS_BOOTSTRAP_RESTORE_FROM=${RestoreFrom}''', '']
               LossOption: !If [AcceptsLoss, ' --set ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true', '']
+              WaitOption: !If [Waits, ' --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true', '']
               RecoveryOption: !If [Recovers, ' --set ETCD_AWS_RECOVERY_AUTOMATIC=on', '']
               SettingsOption: !If
                 - HasSettings
@@ -1020,6 +1032,7 @@ Resources:
         - !If [HasLoadBalancer, [!Ref ClientsToLoadBalancer, !Ref EtcdFromLoadBalancer, !Ref HealthFromLoadBalancer], '']
     Properties:
       AutoScalingGroupName: !Ref AWS::StackName
+      DeletionProtection: !If [SetsProtection, !If [IsProtected, prevent-all-deletion, none], !Ref 'AWS::NoValue']
       MinSize: !Ref ClusterSize
       DesiredCapacity: !Ref ClusterSize
       MaxSize: !FindInMap [Size, !Ref ClusterSize, WithOneMore]

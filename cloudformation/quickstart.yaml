@@ -7,7 +7,7 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: { default: Cluster }
-        Parameters: [ClusterSize, Settings, WithProxy]
+        Parameters: [ClusterSize, Settings, DeletionProtection, WithProxy]
       - Label: { default: Instances }
         Parameters: [Architecture, ImageId, InstanceType]
       - Label: { default: Disks }
@@ -31,6 +31,7 @@ Metadata:
     ParameterLabels:
       ClusterSize: { default: Number of members }
       Settings: { default: Settings of etcd-aws and etcd }
+      DeletionProtection: { default: Protect the group from deletion }
       WithProxy: { default: Create a client instance }
       ImageId: { default: Image (AMI) }
       Architecture: { default: Architecture }
@@ -86,6 +87,14 @@ Parameters:
       ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See
       docs/configuration.md.
     ConstraintDescription: must be one line of ASCII text.
+  DeletionProtection:
+    Type: String
+    Default: ''
+    AllowedValues: ['', 'no', 'yes']
+    Description: >-
+      If `yes`, AWS refuses to delete the auto scaling group, and a group that is created again waits for a restore. Set it
+      in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection.
+      Turning it on or off replaces the instances one by one.
   WithProxy:
     Type: String
     Default: 'yes'
@@ -374,6 +383,7 @@ Conditions:
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
   HasSettings: !Not [!Equals [!Ref Settings, '']]
+  SetsProtection: !Not [!Equals [!Ref DeletionProtection, '']]
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarmEmail: !Not [!Equals [!Ref AlarmEmail, '']]
@@ -405,6 +415,7 @@ Resources:
         SubnetIds: !GetAtt Network.Outputs.SubnetIds
         ClusterSize: !Ref ClusterSize
         Settings: !If [HasSettings, !Ref Settings, !Ref 'AWS::NoValue']
+        DeletionProtection: !If [SetsProtection, !Ref DeletionProtection, !Ref 'AWS::NoValue']
         Architecture: !Ref Architecture
         ImageId: !Ref ImageId
         InstanceType: !Ref InstanceType

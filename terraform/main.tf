@@ -28,6 +28,7 @@ locals {
   parameters = {
     ClusterSize              = var.ClusterSize
     Settings                 = var.Settings
+    DeletionProtection       = var.DeletionProtection
     ClusterToken             = var.ClusterToken
     VpcId                    = var.VpcId
     SubnetIds                = var.SubnetIds

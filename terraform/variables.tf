@@ -12,6 +12,12 @@ variable "Settings" {
   default     = null
 }
 
+variable "DeletionProtection" {
+  description = "If `yes`, AWS refuses to delete the auto scaling group, and a group that is created again waits for a restore. Set it in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection. Turning it on or off replaces the instances one by one."
+  type        = string
+  default     = null
+}
+
 variable "ClusterToken" {
   description = "etcd derives the cluster id from this token. Different tokens keep clusters apart when IP addresses are reused. If empty, the stack name is used. Never change it after the cluster is created."
   type        = string

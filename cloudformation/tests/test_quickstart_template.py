@@ -23,6 +23,7 @@ PRODUCTION = {
     "VolumeKmsKeyArn": KEY, "TlsKmsKeyArn": KEY, "SnapshotKmsKey": KEY, "DataVolumesOnTermination": "keep", "AlarmTopicArn": TOPIC,
     "LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal", "SystemVolumeSize": "20", "SnapshotVersionDays": "30",
     "CopyBucket": "copy", "CopyKmsKey": KEY, "Settings": "ETCD_LOG_LEVEL=warn", "AutomaticRecovery": "yes", "AlarmEmail": "a@example.com",
+    "DeletionProtection": "yes",
 }  # fmt: skip
 
 
@@ -61,6 +62,13 @@ class QuickstartTemplateTest(unittest.TestCase):
     def test_recoveryIsAutomaticOnlyOnRequest(self) -> None:
         self.assertNotIn("RECOVERY", self.members().user_data())
         self.assertIn(" --set ETCD_AWS_RECOVERY_AUTOMATIC=on\n", self.members(AutomaticRecovery="yes").user_data())
+
+    def test_theGroupIsProtectedAndWaitsForItsBackupOnlyOnRequest(self) -> None:
+        for given, protection in (("", None), ("no", "none"), ("yes", "prevent-all-deletion")):
+            members = self.members(DeletionProtection=given)
+            self.assertEqual(protection, members.resources["Group"]["Properties"].get("DeletionProtection"))
+            self.assertEqual(given == "yes", " --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true " in members.user_data())
+        self.assertNotIn("WAIT_IF", self.members(DeletionProtection="yes", Snapshots="no").user_data())
 
     def test_theShellPassesAnySettingsOnAsText(self) -> None:
         for text in ("ETCD_A=1 ETCD_B=2", """A='$(echo a)' B="`echo b` $HOME" ; exit 3 # ' * \\""", "'", "${AWS::Region}"):

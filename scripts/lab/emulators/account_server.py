@@ -78,6 +78,7 @@ class AccountServer:
         self.volumes: list[Answer] = []
         self.clusters: dict[str, str] = {}  # the tag of each group
         self.empty_groups: set[str] = set()  # their desired capacity is 0
+        self.protections: dict[str, str] = {}  # the DeletionProtection of each group
         self.calls: list[str] = []
         self.seconds = itertools.count()
         self.started = datetime.now(UTC)
@@ -132,7 +133,9 @@ class AccountServer:
         return [each for each in self.instances if each["group"] == group and each["LifecycleState"] != "Terminated"]
 
     def update_auto_scaling_group(self, form: Form) -> Answer:
-        if form["DesiredCapacity"] == "0":
+        if "DeletionProtection" in form:
+            self.protections[form["AutoScalingGroupName"]] = form["DeletionProtection"]
+        if form.get("DesiredCapacity") == "0":
             if form.get("MinSize") != "0":
                 raise Refusal("ValidationError", "Desired capacity:0 must be between the specified min size and max size")
             self.empty_groups.add(form["AutoScalingGroupName"])
@@ -148,7 +151,7 @@ class AccountServer:
     def describe_auto_scaling_groups(self, form: Form) -> Answer:
         name = form["AutoScalingGroupNames.member.1"]
         instances = [{"InstanceId": each["InstanceId"], "LifecycleState": each["LifecycleState"], "HealthStatus": "Healthy"} for each in self.members(name)]
-        return {"AutoScalingGroups": [{"AutoScalingGroupName": name, "Instances": instances}]}
+        return {"AutoScalingGroups": [{"AutoScalingGroupName": name, "Instances": instances, "DeletionProtection": self.protections.get(name, "none")}]}
 
     def describe_tags(self, form: Form) -> Answer:
         asked = values_of(form, r"Filters\.member\.\d+\.Values\.member\.\d+")

@@ -230,6 +230,8 @@ class StackServer(AccountServer):
             reason = failure.reason if failure and failure.resource == path + name else ""
             if definition["Type"] == GROUP:
                 self.empty_groups.discard(stack.name)
+                if protection := definition["Properties"].get("DeletionProtection"):
+                    self.protections[stack.name] = protection
                 for _ in range(int(definition["Properties"]["DesiredCapacity"]) if kind == "CREATE" else bool(reason)):
                     if failure and reason and failure.launch:
                         self.fail_launch(stack.name, failure.launch)
@@ -289,6 +291,8 @@ class StackServer(AccountServer):
         if kind == GROUP:
             while self.scale_in(physical):
                 yield
+            if self.protections.get(physical) == "prevent-all-deletion":
+                return "The group has deletion protection"
             self.clusters.pop(physical, None)
         return ""
 

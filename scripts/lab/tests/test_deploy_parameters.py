@@ -35,6 +35,14 @@ class ParametersTest(OperatorTest):
         self.assertIn("--tags Key=etcd-aws:stack,Value=etcd", creation)
         self.assertNotIn("--tags", update)
 
+    def test_onlyAnUpdateProtectsTheGroupSoThatACreationCanBeRolledBack(self) -> None:
+        self.assertIn("Create the stack without it", self.deploy_stack("etcd-peers", code=1, DeletionProtection="yes"))
+        self.assertEqual([], self.aws.stacks)
+        self.deploy_stack("etcd-peers")
+        self.report_leader("etcd", 1)
+        self.deploy_stack("etcd-peers", DeletionProtection="yes")
+        self.assertEqual({"etcd": "prevent-all-deletion"}, self.aws.protections)
+
     def test_aKeyThatNoTemplateCanHaveIsRefused(self) -> None:
         for key in ("", 'Tls"'):
             self.assertIn("only letters and digits in KEY", self.deploy_stack("etcd-peers", "--parameter", f"{key}=no", code=2))

@@ -8,7 +8,7 @@ from unittest import mock
 from werkzeug import Request, Response
 
 from emulators.operator_machine import OperatorTest
-from emulators.stack_server import Stack
+from emulators.stack_server import Failure, Stack
 from server import listen, serve
 from support import ROOT, SCRIPTS, run, write
 from test_released_stacks import RELEASES, REQUIRED, template_in
@@ -143,6 +143,25 @@ class DestroyTest(OperatorTest):
         self.assert_refused("cannot tell whether the stack etcd has a cluster")
         stack.status = "UPDATE_IN_PROGRESS"
         self.assert_refused("wait for it")
+
+    def test_theProtectionOfTheGroupEndsAfterTheQuestionAndBeforeAnyMember(self) -> None:
+        stack = self.create("quickstart", DeletionProtection="yes")
+        self.assert_refused("group etcd-Peers-2 is protected from deletion", typed="no\n")
+        self.assertRegex(self.destroy(), "(?s)group etcd-Peers-2 is no longer protected.*shutting down the members")
+        self.assertEqual(("DELETE_COMPLETE", 4), (stack.status, len(self.aws.snapshots)))
+
+    def test_anAwsCliThatDoesNotKnowTheProtectionEndsNoMember(self) -> None:
+        self.create(DeletionProtection="yes")
+        old = "case $* in *'[DeletionProtection]'*) echo None; exit ;; *--deletion-protection*) exit 252 ;; esac"
+        self.stub("aws", f"{old}\n{(self.directory / 'aws').read_text()}")
+        self.assert_refused("cannot turn off the protection of group etcd")
+
+    def test_itDeletesAStackWhoseRollbackTheProtectionHasStopped(self) -> None:
+        stack, self.aws.failure = self.aws.add_stack("etcd", "REVIEW_IN_PROGRESS"), Failure("Group", "no signal")
+        list(self.aws.operate(stack, "CREATE", Rendering(template_in(ROOT, "etcd-peers"), {"DeletionProtection": "yes"})))
+        self.assertEqual("ROLLBACK_FAILED", stack.status)
+        self.destroy()
+        self.assertEqual("DELETE_COMPLETE", stack.status)
 
     def test_anEmptyFirstPageIsNotTakenForAnEmptyListing(self) -> None:
         def with_empty_page(request: Request) -> Any:

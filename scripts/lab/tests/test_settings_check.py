@@ -54,7 +54,7 @@ class SettingsCheckTest(OperatorTest):
 
     def test_theNodesOfAReleaseNeedANewBundle(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"BundleSha256": "0" * 64, "ImageId": "ami-12345678"}
-        for parameter in (f"Settings={EXAMPLE}", "AutomaticRecovery=yes"):
+        for parameter in (f"Settings={EXAMPLE}", "AutomaticRecovery=yes", "DeletionProtection=yes"):
             self.assertIn(f"too old for {parameter.split('=')[0]}", self.update(parameter, code=1))
 
     def test_theHelpOfEachEtcdGivesNamesAndTypes(self) -> None:

@@ -27,6 +27,16 @@ instances_of() { # GROUP: prints id and state of each
         --query 'AutoScalingGroups[].Instances[].[InstanceId, LifecycleState]'
 }
 
+parameter_of() { aws cloudformation describe-stacks --stack-name "$stack" --output text --query "Stacks[0].Parameters[?ParameterKey=='$1'] | [0].ParameterValue"; } # NAME
+
+# Prints nothing for a group that is gone. An old AWS CLI does not show the protection, so the stack's parameter counts then.
+protection_of() { # GROUP
+    local found
+    found=$(aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$1" --query 'AutoScalingGroups[].[DeletionProtection]' --output text) || return
+    if [[ $found == None && -n $(beside "$1" NodeRole) ]]; then found=$(parameter_of DeletionProtection) || return; fi
+    echo "${found/#yes/prevent-all-deletion}"
+}
+
 # Prints CLUSTER/TIME, or nothing. A snapshot is complete with both of its files.
 newest_snapshot() { # GROUP
     aws s3api list-objects-v2 --bucket "$(beside "$1" SnapshotBucket)" --prefix "$1/" --query 'Contents[].[Key]' --output text |
@@ -61,8 +71,7 @@ importers() {
 # Prints nothing if the stack installs from a bucket of the operator.
 bucket_of_quickstart() {
     local url bucket
-    url=$(aws cloudformation describe-stacks --stack-name "$stack" --output text \
-        --query "Stacks[0].Parameters[?ParameterKey=='BundleUrl'] | [0].ParameterValue") || return 0
+    url=$(parameter_of BundleUrl) || return 0
     bucket=$(bucket_of "$name" "$account" "$region")
     if [[ $url == "s3://$bucket/"* ]]; then echo "$bucket"; fi
 }

@@ -8,6 +8,13 @@ require_bundle_for() { # PARAMETER
     fail 1 "the nodes of stack $stack have a version of etcd-aws that is too old for $1. Run deploy bundle FILE, and add --upload s3://BUCKET/PREFIX --bundle FILE; nothing was changed"
 }
 
+check_protection() {
+    [[ $(value DeletionProtection) == yes ]] || return 0
+    [[ $type == UPDATE ]] ||
+        fail 1 "refused: with DeletionProtection=yes, a failed creation could not be rolled back. Create the stack without it, and then run this command again; nothing was changed"
+    require_bundle_for DeletionProtection
+}
+
 check_settings() {
     has_parameter Settings || return 0
     if [[ $(value AutomaticRecovery) == yes ]]; then require_bundle_for AutomaticRecovery; fi

@@ -52,6 +52,7 @@ parse_stack() {
 prepare_stack() {
     choose_format
     keep_cluster
+    check_protection
     check_limits
     choose_system_volume
     choose_network
