@@ -59,20 +59,3 @@ resource "aws_cloudwatch_log_stream" "audit" {
   log_group_name = aws_cloudwatch_log_group.audit.name
   name           = "audit"
 }
-
-# This empty log group guards the cluster. Terraform must delete it before all that it depends on, and AWS refuses that.
-# prevent_destroy cannot take a variable, and has no effect once the module's block is removed or renamed.
-resource "aws_cloudwatch_log_group" "deletion_protection" {
-  name                        = "/etcd-aws/${var.name}.deletion-protection"
-  deletion_protection_enabled = var.deletion_protection
-  retention_in_days           = 1
-  tags                        = local.tags
-
-  # These depend on everything else.
-  depends_on = [aws_autoscaling_group_tag.members, aws_cloudwatch_metric_alarm.members, aws_sns_topic_subscription.email]
-
-  # Whatever replaces one of these must pass the guard, too.
-  lifecycle {
-    replace_triggered_by = [aws_autoscaling_group.members.arn, aws_security_group.members.id, aws_secretsmanager_secret.authority.arn]
-  }
-}

@@ -1,6 +1,9 @@
 output "group_name" {
   description = "The auto scaling group of the members, for `scripts/endpoints --group` and `etcd-aws setup --role proxy --group`."
   value       = aws_autoscaling_group.members.name
+
+  # A plan that targets only a client must refuse a replacement, too.
+  depends_on = [terraform_data.baseline]
 }
 
 output "client_security_group_id" {
@@ -28,7 +31,7 @@ output "proxy_user_data" {
   value       = local.user_data.proxy
 
   # A proxy needs the client certificate, which the members create.
-  depends_on = [aws_autoscaling_group.members]
+  depends_on = [aws_autoscaling_group.members, terraform_data.baseline]
 }
 
 output "image_id" {

@@ -55,7 +55,7 @@ variable "cluster_size" {
 }
 
 variable "deletion_protection" {
-  description = "Whether AWS refuses to destroy the cluster. Apply `false` before you destroy it. A destroy then also deletes the backup."
+  description = "Whether AWS refuses to destroy the cluster, the plan refuses to replace it, and a group that is created again waits for a restore. Apply `false` before you destroy the cluster. A destroy then also deletes the backup."
   type        = bool
   default     = true
   nullable    = false
