@@ -172,7 +172,7 @@ class DriftTest(unittest.TestCase):
                 rules = list(pair.stack.of_type(f"AWS::EC2::SecurityGroup{direction}").values())
                 for name, group in pair.stack.of_type("AWS::EC2::SecurityGroup").items():
                     inline = group.get(f"SecurityGroup{direction}", [])
-                    rules += [rule | {"GroupId": pair.stack.values[name]} for rule in inline if rule["Description"] != "Placeholder rule"]
+                    rules += [rule | {"GroupId": pair.stack.values[name]} for rule in inline]
                 self.assert_same(names | {other: "referenced_security_group_id"}, rules, pair.of_type(f"aws_vpc_security_group_{direction.lower()}_rule"))
 
     def test_theGroupHasTheSameHooksSizeAndHealthCheck(self) -> None:

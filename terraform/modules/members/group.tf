@@ -75,7 +75,7 @@ resource "aws_launch_template" "members" {
     for_each = ["instance", "volume", "network-interface"]
     content {
       resource_type = tag_specifications.value
-      tags          = local.named_tags
+      tags          = local.group_tags
     }
   }
 
@@ -140,7 +140,7 @@ resource "aws_autoscaling_group" "members" {
 
   # Only for the creation. aws_autoscaling_group_tag.members makes later changes.
   dynamic "tag" {
-    for_each = local.named_tags
+    for_each = local.group_tags
     content {
       key                 = tag.key
       value               = tag.value
@@ -171,7 +171,7 @@ resource "aws_autoscaling_group" "members" {
 }
 
 resource "aws_autoscaling_group_tag" "members" {
-  for_each = local.named_tags
+  for_each = local.group_tags
 
   autoscaling_group_name = aws_autoscaling_group.members.name
 

@@ -21,6 +21,10 @@ locals {
 
   tags       = merge(var.tags, { "etcd-aws:cluster" = var.name })
   named_tags = merge({ Name = var.name }, local.tags)
+
+  # The provider gives its default_tags neither to a group nor to what the group launches.
+  default_tags = { for key, value in aws_vpc_security_group_egress_rule.placeholder.tags_all : key => value if !startswith(key, "etcd-aws:") }
+  group_tags   = merge(local.default_tags, local.named_tags)
 }
 
 module "backup" {

@@ -53,3 +53,15 @@ resource "aws_vpc_security_group_egress_rule" "aws" {
   description       = "HTTPS to AWS"
   tags              = local.tags
 }
+
+# This rule allows nothing. Its tags_all shows the provider's default_tags in every plan, as long as its own tags are constant.
+# The data source aws_default_tags would be unknown if the module's block has depends_on, and for_each would then fail.
+resource "aws_vpc_security_group_egress_rule" "placeholder" {
+  security_group_id = aws_security_group.clients.id
+  cidr_ipv4         = "127.0.0.1/32"
+  ip_protocol       = "icmp"
+  from_port         = -1
+  to_port           = -1
+  description       = "Placeholder rule"
+  tags              = { "etcd-aws:placeholder" = "true" }
+}

@@ -93,7 +93,7 @@ variable "automatic_recovery" {
 }
 
 variable "tags" {
-  description = "Tags for all resources, including the instances and their volumes."
+  description = "Tags for all resources, including the instances and their volumes. They override the provider's default_tags."
   type        = map(string)
   default     = {}
   nullable    = false
