@@ -41,6 +41,11 @@ WRONG: dict[str, dict[str, Any]] = {
     "data_volume requires": {"data_volume": {"iops": 16000}},
     "restore_from must be": {"restore_from": "s3://bucket/etcd/"},
     "alarm_email must be": {"alarm_email": "ops"},
+    "permissions_boundary_arn must be": {"permissions_boundary_arn": "boundary"},
+    "extra_policy_arns must contain": {"extra_policy_arns": {"agent": "arn:aws:iam::123456789012:role/agent"}},
+    "extra_security_group_ids must contain": {"extra_security_group_ids": ["default"]},
+    "boot_script must begin with": {"boot_script": "#!/bin/sh\r\ntrue\r\n"},
+    "boot_script may have at most": {"boot_script": "#!/bin/sh\n" + "ü" * 3750},
 }
 UNFIT: dict[str, dict[str, Any]] = {
     "t4g.large does not have the architecture amd64": {"instance_type": "t4g.large"},

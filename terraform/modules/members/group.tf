@@ -45,7 +45,7 @@ resource "aws_launch_template" "members" {
     device_index                = 0
     associate_public_ip_address = false
     delete_on_termination       = true
-    security_groups             = [aws_security_group.members.id]
+    security_groups             = concat([aws_security_group.members.id], var.extra_security_group_ids)
   }
 
   block_device_mappings {
@@ -87,6 +87,10 @@ resource "aws_launch_template" "members" {
     precondition {
       condition     = data.aws_ec2_instance_type.members.memory_size >= 1024 * local.least_memory_gib
       error_message = "The instance type ${local.instance_type} is too small. With this database_quota_gib, a member needs ${local.least_memory_gib} GiB of memory."
+    }
+    precondition {
+      condition     = length(base64encode(local.user_data.member)) / 4 * 3 <= 16384
+      error_message = "The user data is larger than the 16 KB that EC2 allows. Shorten boot_script or settings."
     }
   }
 }
@@ -155,6 +159,7 @@ resource "aws_autoscaling_group" "members" {
   # Terminating nodes still need these, so Terraform must delete the group first.
   depends_on = [
     aws_iam_role_policy.node,
+    aws_iam_role_policy_attachment.extra,
     aws_vpc_security_group_egress_rule.aws,
     aws_vpc_security_group_egress_rule.etcd,
     aws_vpc_security_group_ingress_rule.etcd,

@@ -122,7 +122,15 @@ resource "aws_iam_role" "node" {
     Version   = "2012-10-17"
     Statement = [{ Effect = "Allow", Principal = { Service = "ec2.amazonaws.com" }, Action = "sts:AssumeRole" }]
   })
-  tags = local.tags
+  permissions_boundary = var.permissions_boundary_arn
+  tags                 = local.tags
+}
+
+resource "aws_iam_role_policy_attachment" "extra" {
+  for_each = var.extra_policy_arns
+
+  role       = aws_iam_role.node.name
+  policy_arn = each.value
 }
 
 resource "aws_iam_role_policy" "node" {

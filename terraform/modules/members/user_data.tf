@@ -37,6 +37,7 @@ locals {
       group_name = var.name
       bundle     = var.bundle
       log_groups = own.log_groups
+      script     = var.boot_script == null ? "" : base64encode(var.boot_script)
       waits      = role == "member" && local.waits_if_backup_exists
       # Each value is in single quotes, so that the shell expands nothing in it.
       options = [

@@ -156,6 +156,59 @@ variable "kms_key_arns" {
   nullable    = false
 }
 
+# --- What an account may demand
+
+variable "permissions_boundary_arn" {
+  description = "The permissions boundary of the members' role. It must allow all that the role's policy allows."
+  type        = string
+  default     = null
+
+  validation {
+    condition     = var.permissions_boundary_arn == null || can(regex("^arn:[a-z-]+:iam::\\w+:policy/", var.permissions_boundary_arn))
+    error_message = "permissions_boundary_arn must be the ARN of an IAM policy."
+  }
+}
+
+variable "extra_policy_arns" {
+  description = "Further managed policies for the members' role, by names of your choice."
+  type        = map(string)
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for arn in values(var.extra_policy_arns) : can(regex("^arn:[a-z-]+:iam::\\w+:policy/", arn))])
+    error_message = "extra_policy_arns must contain the ARNs of IAM policies."
+  }
+}
+
+variable "extra_security_group_ids" {
+  description = "Further security groups for the members."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for id in var.extra_security_group_ids : can(regex("^sg-[0-9a-f]+$", id))])
+    error_message = "extra_security_group_ids must contain ids such as sg-0123456789abcdef0."
+  }
+}
+
+variable "boot_script" {
+  description = "A script that root runs once on each new member and proxy before `etcd-aws setup`, for example to install an agent. The first boot fails if it fails, or takes more than 10 minutes. It must not be secret, because the user data contains it."
+  type        = string
+  default     = null
+
+  validation {
+    condition     = var.boot_script == null || can(regex("^#![^\\r\\n]+\\n", var.boot_script))
+    error_message = "boot_script must begin with a line such as #!/bin/bash, and have Unix line endings."
+  }
+
+  validation {
+    condition     = try(length(base64encode(var.boot_script)), 0) / 4 * 3 <= 7500
+    error_message = "boot_script may have at most 7500 bytes, because EC2 limits the user data. Let it download the rest."
+  }
+}
+
 # --- Backup
 
 variable "backup_version_days" {
