@@ -15,6 +15,12 @@ variable "name" {
   default     = "etcd"
 }
 
+variable "instance_type" {
+  description = "The EC2 instance type of the members. The default is t3.medium, which an account on the free plan does not launch."
+  type        = string
+  default     = null
+}
+
 variable "alarm_email" {
   description = "An e-mail address that the alarms notify."
   type        = string
@@ -40,6 +46,7 @@ module "etcd" {
   subnet_ids          = aws_route_table_association.private[*].subnet_id
   bundle              = local.software["etcd-aws"]
   etcd                = local.software["etcd"]
+  instance_type       = var.instance_type
   alarm_email         = var.alarm_email
   deletion_protection = var.deletion_protection
   tags                = local.tags
