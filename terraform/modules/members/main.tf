@@ -57,6 +57,14 @@ resource "aws_cloudwatch_log_group" "audit" {
   name              = "/etcd-aws/${var.name}"
   retention_in_days = 365
   tags              = local.tags
+
+  # The provider leaves the resources where they are. Only the members' policy and user data would name the other region.
+  lifecycle {
+    postcondition {
+      condition     = self.region == local.region
+      error_message = "The cluster is in ${self.region}, but the provider has the region ${local.region}. A cluster cannot move: set the region to ${self.region}."
+    }
+  }
 }
 
 resource "aws_cloudwatch_log_stream" "audit" {

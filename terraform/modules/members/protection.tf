@@ -61,7 +61,7 @@ resource "terraform_data" "baseline" {
       ])
       error_message = <<-TEXT
         deletion_protection refuses this plan, because it replaces the cluster's group, security group, backup or secrets.
-        Undo the change that causes this, such as another name, vpc_id or region.
+        Undo the change that causes this, such as another name or vpc_id.
         To give the cluster up, first apply deletion_protection = false without that change.
         If you have changed nothing, see "If the plan is refused" in docs/terraform.md.
       TEXT
