@@ -12,6 +12,7 @@ from moto.ec2.models import ec2_backends
 from moto.s3.models import s3_backends
 from werkzeug import Client, Request, Response
 
+import runbooks
 from server import MOTO, aws_cli_settings, listen, serve, service_of
 from support import ROOT, run, write
 
@@ -26,6 +27,9 @@ class ProviderAws:
     def __init__(self) -> None:
         self.actions: list[str] = []
         self.refreshes: list[dict[str, str]] = []
+        self.refresh_status = "Successful"  # a refresh ends at once, unless a test sets InProgress
+        self.launching: set[str] = set()  # the instances that wait at the launch hook
+        self.plan = "PAID"
         self.protected_log_groups: set[str] = set()
         self.server = listen(self.call)
         self.url = serve(self.server)
@@ -39,13 +43,41 @@ class ProviderAws:
         self.actions.append(f"{service}:{action}")
         if service == "logs":
             return self.logs(action, json.loads(body), request)
-        if action == "StartInstanceRefresh":
-            self.refreshes.append(request.form.to_dict())
-            result = f"<InstanceRefreshId>{len(self.refreshes)}</InstanceRefreshId>"
-            return Response(f"<StartInstanceRefreshResponse><StartInstanceRefreshResult>{result}</StartInstanceRefreshResult></StartInstanceRefreshResponse>")
+        if service == "freetier":
+            return Response(json.dumps({"accountId": ACCOUNT, "accountPlanType": self.plan, "accountPlanStatus": "ACTIVE"}))
+        if "InstanceRefresh" in action:
+            return self.refresh(action, request.form.to_dict())
+        if action == "CompleteLifecycleAction":
+            return self.abandon(request.form.to_dict())
         answer = ask_moto(request)
         correct_moto(action, request, answer)
         return answer
+
+    def refresh(self, action: str, form: dict[str, str]) -> Response:
+        """By default, a cancellation waits for the launches that are under way."""
+        if self.refresh_status == "Cancelling" and not self.launching:
+            self.refresh_status = "Cancelled"
+        is_active = self.refresh_status in ("InProgress", "Cancelling")
+        if action == "StartInstanceRefresh":
+            if is_active:
+                return refusal("InstanceRefreshInProgress")
+            self.refreshes.append(form)
+            self.refresh_status = "Successful"
+        elif action == "CancelInstanceRefresh":
+            if not is_active:
+                return refusal("ActiveInstanceRefreshNotFound")
+            self.refresh_status = "Cancelled" if form.get("WaitForTransitioningInstances") == "false" else "Cancelling"
+        members = f"<InstanceRefreshId>{len(self.refreshes)}</InstanceRefreshId>"
+        if action == "DescribeInstanceRefreshes":
+            members = f"<InstanceRefreshes><member>{members}<Status>{self.refresh_status}</Status></member></InstanceRefreshes>"
+        return result(action, members)
+
+    def abandon(self, form: dict[str, str]) -> Response:
+        named = [form[name] for name in ("AutoScalingGroupName", "LifecycleHookName", "LifecycleActionResult")]
+        if named != ["etcd", "etcd-aws-launch", "ABANDON"] or form["InstanceId"] not in self.launching:
+            return refusal("ValidationError")
+        self.launching.remove(form["InstanceId"])
+        return result(form["Action"], "")
 
     def logs(self, action: str, arguments: dict[str, Any], request: Request) -> Response:
         """Deletion protection blocks the deletion of a log group until it is turned off."""
@@ -67,6 +99,14 @@ class ProviderAws:
         return answer
 
 
+def result(action: str, members: str) -> Response:
+    return Response(f"<{action}Response><{action}Result>{members}</{action}Result></{action}Response>")
+
+
+def refusal(code: str) -> Response:
+    return Response(f"<ErrorResponse><Error><Type>Sender</Type><Code>{code}</Code></Error></ErrorResponse>", 400)
+
+
 def ask_moto(request: Request) -> Response:
     headers = {name: value for name, value in request.headers if name != "Transfer-Encoding"}
     return Client(MOTO).open(request.path, method=request.method, query_string=request.query_string.decode(), headers=headers, data=request.get_data())
@@ -78,6 +118,9 @@ def correct_moto(action: str, request: Request, answer: Response) -> None:
     if action == "CreateLaunchTemplate":  # moto adds the template's own tags to those for its instances
         specifications = ec2.get_launch_template_by_name(request.form["LaunchTemplateName"]).default_version().data["TagSpecifications"]
         specifications[:] = [each for each in specifications if each["ResourceType"] != "launch-template"]
+    elif action in ("CreateTags", "DeleteTags"):  # moto keeps describing the first tags of a launch template
+        for template in ec2.launch_templates.values():
+            template.tags = template.get_tags()
     elif description := request.form.get("IpPermissions.1.Groups.1.Description"):  # moto describes only rules for addresses
         group = ec2.get_security_group_from_id(request.form["GroupId"])
         assert group
@@ -87,6 +130,11 @@ def correct_moto(action: str, request: Request, answer: Response) -> None:
     elif request.data.startswith(b"<CreateBucketConfiguration"):  # moto drops the tags of a new bucket
         tags = {tag.findtext("{*}Key", ""): tag.findtext("{*}Value", "") for tag in ElementTree.fromstring(request.data).findall(".//{*}Tag")}
         s3_backends[ACCOUNT]["aws"].put_bucket_tagging(request.path.strip("/"), tags)
+
+
+def documented(section: str, part: str) -> str:
+    (commands,) = (block for block in runbooks.sections(ROOT / "docs/terraform.md")[section] if part in block)
+    return commands
 
 
 class Workspace:

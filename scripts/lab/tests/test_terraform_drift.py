@@ -47,6 +47,7 @@ CHANGES: list[tuple[dict[str, Any], dict[str, str]]] = [
     ({"restore_from": "s3://old/etcd", "restore_accept_data_loss": True}, {"RestoreFrom": "s3://old/etcd", "RestoreAcceptDataLoss": "yes"}),
     ({"session_manager": False}, {"AdminAccess": "none"}),
     ({"alarm_email": "ops@example.com", "alarm_topic_arn": TOPIC}, {"AlarmEmail": "ops@example.com", "AlarmTopicArn": TOPIC}),
+    ({"deletion_protection": True}, {"DeletionProtection": "yes"}),
     ({"automatic_recovery": True}, {"AutomaticRecovery": "yes"}),
     ({"settings": SETTINGS}, {"Settings": " ".join(f"{name}={shlex.quote(value)}" for name, value in SETTINGS.items())}),
 ]
@@ -82,8 +83,9 @@ def grants(statements: Iterable[dict[str, Any]]) -> set[tuple[str, ...]]:
 def setup_options(user_data: str) -> list[tuple[str, ...]]:
     """The options that the shell passes to setup, sorted, and with one entry for each setting."""
     (command,) = re.findall(r"(?m)^etcd-aws setup ((?:.*\\\n)*.*)$", user_data)
+    arrays = "".join(re.findall(r"(?m)^\w+=\(.*\)\n", user_data))
     options: list[tuple[str, ...]] = []
-    for word in run("bash", "-ec", f"printf '%s\\n' {command}").splitlines():
+    for word in run("bash", "-ec", f"{arrays}printf '%s\\n' {command}").splitlines():
         options.append((word,) if word.startswith("--") else (*options.pop(), word))
     settings = [("--settings", setting) for option in options if option[0] == "--settings" for setting in shlex.split(option[1])]
     return sorted(settings + [option for option in options if option[0] not in ("--settings", "--signal")])
@@ -245,5 +247,6 @@ class DriftTest(unittest.TestCase):
         s3 = s3_backends[ACCOUNT]["aws"]
         for version in (b"old", b"new"):
             s3.put_object(self.pairs[0].stack.values["SnapshotBucket"], "plain/snapshot.db.gz", version)
-        self.workspace.shell("tofu destroy -auto-approve -parallelism=30")
+        write_configuration(self.workspace, VARIABLES | {"changed": VARIABLES["changed"] | {"deletion_protection": False}})
+        self.workspace.shell("tofu apply -auto-approve -refresh=false; tofu destroy -auto-approve -parallelism=30")
         self.assertEqual(({}, []), (self.workspace.instances(), list(s3.buckets)))

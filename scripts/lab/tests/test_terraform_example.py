@@ -9,20 +9,14 @@ from moto.ec2.models import ec2_backends
 from moto.s3.models import s3_backends
 from moto.ssm.models import ssm_backends
 
-import runbooks
-from emulators.opentofu import EXAMPLE, REGION, ProviderAws, Workspace
-from support import ROOT, DirectoryTest, sha256, write
+from emulators.opentofu import EXAMPLE, REGION, ProviderAws, Workspace, documented
+from support import DirectoryTest, sha256, write
 from test_scripts import ETCD_ARCHIVE, archive
 
 GROUP = "module.etcd.aws_autoscaling_group.members"
 GUARD = "module.etcd.aws_cloudwatch_log_group.deletion_protection"
 NEWEST_IMAGE = "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64"
 OWN_TAGS = {"etcd-aws:cluster-id": "6e9eba22d9bfbb40", "etcd-aws:pause": "until 2027-01-01T00:00:00Z"}
-
-
-def documented(section: str, part: str) -> str:
-    (commands,) = (block for block in runbooks.sections(ROOT / "docs/terraform.md")[section] if part in block)
-    return commands
 
 
 class ExampleTest(DirectoryTest):
@@ -53,11 +47,15 @@ class ExampleTest(DirectoryTest):
         write(downloads / "SHA256SUMS", f"{'0' * 64}  {ETCD_ARCHIVE}\n")
         self.assertIn("FAILED", self.example.shell(self.prepare, code=1))
         self.assertFalse((self.example.directory / "etcd.tar.gz").exists())
+        self.assertIn('If it is, add instance_type = "t3.small"', self.example.shell(f"AWS_PROFILE=missing {self.prepare}", code=1))
+        self.assertFalse((self.example.directory / "terraform.tfvars").exists())
 
+        self.aws.plan = "FREE"
         write(downloads / "SHA256SUMS", f"{checksum}  {ETCD_ARCHIVE}\n{'0' * 64}  other.tar.gz\n")
         commands = documented("Try the example", "tofu apply").replace("./prepare", self.prepare)
         said = self.example.shell(f"cd ../../..; mvn() {{ :; }}\n{commands}", text="yes\n")
         self.assertRegex(said, r'connect = "aws ssm start-session --region us-east-1 --target i-')
+        self.assertEqual("t3.small", self.example.resource("module.etcd.aws_launch_template.members")["instance_type"])
         self.assertEqual(3, len(self.group()["Instances"]))
         self.assertIn(f"etcd-{checksum}.tar.gz", self.files_of("aws_s3_bucket.software"))
         self.assertEqual([], self.aws.refreshes)
@@ -78,7 +76,7 @@ class ExampleTest(DirectoryTest):
         of_module = {address for address in instances if address.startswith("module.etcd.")}
         self.assertEqual({GUARD}, of_module - set(instances[GUARD][0]["dependencies"]))
         deleted_earlier = {address.split(".")[-2] for address in instances.keys() - {GROUP, GUARD, *instances[GROUP][0]["dependencies"]} if "client" not in address}
-        self.assertEqual({"aws_autoscaling_group_tag", "aws_cloudwatch_metric_alarm", "aws_sns_topic", "aws_sns_topic_subscription"}, deleted_earlier)
+        self.assertEqual({"aws_autoscaling_group_tag", "aws_cloudwatch_metric_alarm", "aws_sns_topic", "aws_sns_topic_subscription", "terraform_data"}, deleted_earlier)
 
     def tag_group_and_publish_image(self) -> str:
         for key, value in OWN_TAGS.items():
@@ -93,10 +91,11 @@ class ExampleTest(DirectoryTest):
         """Takes a new bundle, a new image and another tag at once."""
         write(self.directory / "packages/etcd-aws_1_all.deb", "newer")
         write(self.example.directory / "tags_override.tf", 'module "etcd" {\n  tags = { Team = "storage" }\n}\n')
-        write(self.example.directory / "terraform.tfvars", 'alarm_email = "ops@example.com"\n')
+        write(self.example.directory / "terraform.tfvars", 'alarm_email = "ops@example.com"\ninstance_type = "m7i-flex.large"\n')
         self.aws.actions.clear()
         self.example.shell(f"{self.prepare}\n{documented('Patch the operating system', '-replace')}", text="yes\n")
         self.assertEqual(newer_image, self.example.resource("module.etcd.aws_launch_template.members")["image_id"])
+        self.assertEqual("m7i-flex.large", self.example.resource("module.etcd.aws_launch_template.members")["instance_type"])
         (refresh,) = self.aws.refreshes
         wanted = {"Preferences.MinHealthyPercentage": "100", "Preferences.MaxHealthyPercentage": "110", "Strategy": "Rolling"}
         self.assertEqual(wanted, {name: refresh[name] for name in wanted})
@@ -117,7 +116,8 @@ class ExampleTest(DirectoryTest):
             self.assertEqual(3, self.group()["DesiredCapacity"], command)
 
         before = of_module()
-        assert_refused(f"tofu apply -replace={GROUP}")
+        self.assertIn("deletion_protection refuses this plan", self.example.shell(f"tofu plan -refresh=false -replace={GROUP}", code=1))
+        assert_refused(f"tofu apply -replace={GROUP} -replace=module.etcd.terraform_data.baseline")
         assert_refused("tofu destroy")
         # Without any block, only the state is left to protect the cluster.
         assert_refused("mkdir away; mv *.tf away; trap 'mv away/* .' EXIT; echo 'provider \"aws\" {}' >empty.tf; tofu apply")

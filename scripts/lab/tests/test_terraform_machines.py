@@ -32,6 +32,7 @@ from support import ROOT, DirectoryTest, run, wait_until, write
 ODD_TEXT = "it's $(touch /root/expanded) a;b"
 SETTINGS = f"""module "etcd" {{
   settings = {{ ETCD_AWS_CHANGES_RETENTION = "72h", ETCD_SNAPSHOT_COUNT = "1234", AWS_NOTE = "{ODD_TEXT}" }}
+  boot_script = "#!/bin/sh\\ntouch /root/agent"
 }}
 """
 DENIED = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>not authorized</Message></Error></ErrorResponse>"
@@ -119,6 +120,7 @@ class MachinesTest(DirectoryTest):
     def assert_booted(self, account: AppliedExample, machine: Machine) -> None:
         self.assertEqual([], account.reasons_on_console(machine))
         self.assertIn("status: done", machine.try_run("cloud-init", "status"))
+        machine.run("test", "-e", "/root/agent")
 
     def assert_cluster_serves(self, account: AppliedExample, members: list[Machine]) -> None:
         for member in members:
@@ -137,6 +139,7 @@ class MachinesTest(DirectoryTest):
         show = 'systemd-run -qP -p EnvironmentFile=/etc/etcd-aws/"$0".env printenv "$1"'
         self.assertEqual("1234\n", member.run("sh", "-c", show, "etcd", "ETCD_SNAPSHOT_COUNT"))
         self.assertEqual(f"{ODD_TEXT}\n", member.run("sh", "-c", show, "etcd-aws", "AWS_NOTE"))
+        self.assertEqual("true\n", member.run("sh", "-c", show, "etcd-aws", "ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS"))
         self.assertFalse((member.root / "root/expanded").exists())
 
     def assert_nodes_report(self, account: AppliedExample, member: Machine) -> None:

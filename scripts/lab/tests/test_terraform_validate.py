@@ -28,6 +28,7 @@ resource "aws_route_table_association" "private" {{
 }}
 """
 ARCHIVE = {"url": "s3://bucket/a.tar.gz", "sha256": SUM}
+REQUIRED = {"source": "../terraform/modules/members", "name": "etcd", "vpc_id": "vpc-1", "subnet_ids": ["subnet-1"], "bundle": ARCHIVE, "etcd": ARCHIVE}
 # By a part of the message.
 WRONG: dict[str, dict[str, Any]] = {
     "name must be at most 29": {"name": "etcd'"},
@@ -80,12 +81,21 @@ class ValidateTest(DirectoryTest):
         self.assertEqual(["create"], self.plan_snippet("docs/terraform.md")["module.etcd.aws_autoscaling_group.members"])
 
     def test_wrongValuesAreRefusedInThePlan(self) -> None:
-        required = {"source": "../terraform/modules/members", "name": "etcd", "vpc_id": "vpc-1", "subnet_ids": ["subnet-1"], "bundle": ARCHIVE, "etcd": ARCHIVE}
         for cases in (WRONG, UNFIT):
-            modules = {f"case{number}": required | values for number, values in enumerate(cases.values())}
+            modules = {f"case{number}": REQUIRED | values for number, values in enumerate(cases.values())}
             write(self.root.directory / "main.tf.json", json.dumps({"module": modules}, indent=1))
             said = " ".join(self.root.shell("tofu init; tofu plan", code=1).split())
             self.assertEqual([], [message for message in cases if message not in said], said)
+
+    def test_theGroupGetsDefaultTagsAlsoIfTheModuleWaitsForOtherResources(self) -> None:
+        later = "${terraform_data.later.output}"
+        module = REQUIRED | {"name": later, "tags": {"Team": later}, "depends_on": ["terraform_data.later"]}
+        provider = {"aws": {"default_tags": {"tags": {"CostCenter": "42", "etcd-aws:cluster-id": "reserved"}}}}
+        configuration = {"provider": provider, "resource": {"terraform_data": {"later": {"input": "etcd"}}}, "module": {"etcd": module}}
+        write(self.root.directory / "main.tf.json", json.dumps(configuration))
+        self.root.shell("tofu init")
+        keys = re.findall(r'group_tag\.members\["(.*?)"\]', " ".join(self.root.planned()))
+        self.assertCountEqual(["CostCenter", "Team", "Name", "etcd-aws:cluster"], keys)
 
     def test_allFilesAreFormatted(self) -> None:
         self.root.shell("tofu fmt -check -diff -recursive ../terraform")

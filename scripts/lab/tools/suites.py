@@ -118,6 +118,7 @@ ALL = [
     machines("machines-terraform", "node deploy terraform", "terraform_machines"),
     python("terraform-modules", "deploy terraform", "terraform_drift terraform_validate", Tools.DEPLOY, needs_root=True),
     python("terraform-example", "deploy terraform", "terraform_example", Tools.DEPLOY, needs_root=True),
+    python("terraform-updates", "deploy terraform", "terraform_updates", Tools.DEPLOY, needs_root=True),
     python("other-tools", "deploy", "other_tools", Tools.DEPLOY, needs_root=True),
     slow_unit_tests("seeds", "membership backup maintenance", SEEDS),
     slow_unit_tests("seeds-of-data", "membership backup", SEEDS_OF_DATA),

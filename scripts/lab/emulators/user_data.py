@@ -1,0 +1,54 @@
+"""Runs user data in a directory, with the real curl against an emulated AWS. Stand-ins install the package and print the call of setup.
+
+first_boot.py runs the unchanged user data on a machine, which takes minutes.
+"""
+
+import json
+import os
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+from werkzeug import Request, Response
+
+from server import listen, serve
+from support import ROOT, run, write
+
+INSTANCE = "i-00000004"
+VERSION = re.findall(r"<version>(.*)</version>", (ROOT / "pom.xml").read_text())[0]
+STAND_INS = {"apt-get": "touch etcd-aws_${VERSION}_all.deb etcd-aws-${VERSION}.noarch.rpm", "etcd-aws": 'echo "$*"; exit $SETUP_CODE'}
+METADATA = {
+    "/api/token": "token",
+    "/meta-data/instance-id": INSTANCE,
+    "/meta-data/iam/security-credentials/": "role",
+    "/meta-data/iam/security-credentials/role": json.dumps(dict.fromkeys(("AccessKeyId", "SecretAccessKey", "Token"), "test")),
+}
+
+
+class UserDataRun:
+    def __init__(self, root: Path, aws: Callable[[Request], Response]) -> None:
+        self.root, self.aws = root, aws
+        self.server = listen(self.call)
+        self.url = serve(self.server)
+        self.console = write(root / "dev/console", "")
+        (root / "opt").mkdir()
+        for name, commands in STAND_INS.items():
+            write(root / "bin" / name, f"#!/bin/sh\n{commands}\n", 0o755)
+
+    def close(self) -> None:
+        self.server.shutdown()
+
+    def call(self, request: Request) -> Response:
+        request.get_data()  # keeps the body for moto
+        if request.path.startswith("/latest/"):
+            return Response(METADATA[request.path.removeprefix("/latest")])
+        if request.path == "/health/ready" or request.form.get("Action") == "SignalResource":
+            return Response()
+        return self.aws(request)
+
+    def boot(self, user_data: str, code: int | None = 0, **variables: str) -> str:
+        script = re.sub(r"https://(\S+)\.s3\.[a-z0-9-]+\.amazonaws\.com", r"<url>/\1", user_data)
+        script = re.sub(r"https?://[^/]+", "<url>", script).replace("<url>", self.url)
+        script = re.sub(r"(?<=[ >])/(opt|dev/console)", rf"{self.root}/\1", script).replace("--retry 5", "--retry 0")
+        environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "TMPDIR": str(self.root), "VERSION": VERSION} | variables
+        return run("env", "-i", *(f"{name}={value}" for name, value in environment.items()), "bash", "-c", script, code=code)

@@ -1,0 +1,183 @@
+"""Takes the state of the released example through the later days of a cluster, with the real OpenTofu against moto."""
+
+import base64
+import contextlib
+import json
+import re
+import shutil
+from typing import Any
+
+from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
+from moto.s3.models import s3_backends
+
+from emulators.opentofu import EXAMPLE, ProviderAws, Workspace, documented
+from emulators.user_data import INSTANCE, UserDataRun
+from support import DirectoryTest, write
+from test_released_stacks import RELEASES
+from test_scripts import archive
+from test_templates import Rendering, Template
+
+RELEASE = RELEASES["590dd1c4"]
+GROUP = "module.etcd.aws_autoscaling_group.members"
+TEMPLATE = "module.etcd.aws_launch_template.members"
+BUCKET = "module.etcd.module.backup.aws_s3_bucket.backup"
+SECRETS = [f"module.etcd.aws_secretsmanager_secret.{name}" for name in ("authority", "client")]
+WAIT = "ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true"
+ODD_TEXT = "it's $(exit 1) `exit 1` ${HOME} %{ if } \\n ü"
+SCRIPT = f"#!/bin/sh\ncat <<'END'\n{ODD_TEXT}\nEND\nexit $SCRIPT_CODE\n"
+COMPANY = """provider "aws" {
+  default_tags {
+    tags = { CostCenter = "42", Project = "overridden" }
+  }
+}
+resource "aws_launch_template" "application" {
+  user_data  = base64encode(module.etcd.proxy_user_data)
+  depends_on = [module.etcd]
+  lifecycle { create_before_destroy = true }
+}
+resource "aws_security_group" "company" { vpc_id = aws_vpc.main.id }
+resource "aws_iam_policy" "company" {
+  policy = jsonencode({ Version = "2012-10-17", Statement = [{ Effect = "Allow", Action = "*", Resource = "*" }] })
+}
+"""
+DEMANDS = """module "etcd" {
+  permissions_boundary_arn = aws_iam_policy.company.arn
+  extra_policy_arns        = { agent = aws_iam_policy.company.arn }
+  extra_security_group_ids = [aws_security_group.company.id]
+  boot_script              = file("agent.sh")
+}
+"""
+
+
+class UpdatesTest(DirectoryTest):
+    """One test takes all steps, because each needs the cluster that the one before has left."""
+
+    maxDiff = None
+
+    def test_noApplyEndsInAnEmptyClusterAndTheModuleFitsACompany(self) -> None:
+        self.aws = self.stack.enter_context(contextlib.closing(ProviderAws()))
+        self.example = Workspace(self.directory / "clone", EXAMPLE, self.aws)
+        self.node = self.stack.enter_context(contextlib.closing(UserDataRun(self.directory / "node", self.aws.call)))
+        self.upgrade_from_release()
+        self.meet_demands_of_company()
+        self.assert_default_tags()
+        self.assert_replacements_are_refused()
+        self.assert_only_a_boot_that_fails_before_setup_is_given_up()
+        self.go_back_after_failed_update()
+        self.delete_group()
+        self.delete_bucket()
+        self.turn_protection_off()
+
+    def apply(self, options: str = "", code: int = 0) -> str:
+        return self.example.shell(f"tofu apply -auto-approve -parallelism=30 {options}", code=code)
+
+    def group(self) -> Any:
+        (group,) = json.loads(self.example.shell("aws autoscaling describe-auto-scaling-groups --output json"))["AutoScalingGroups"]
+        return group
+
+    def user_data(self) -> str:
+        return base64.b64decode(self.example.resource(TEMPLATE)["user_data"]).decode()
+
+    def upgrade_from_release(self) -> None:
+        sources, today = self.directory / "clone/terraform", self.directory / "today"
+        sources.rename(today)
+        shutil.copytree(RELEASE / "terraform", sources)
+        for name in ("etcd-aws", "etcd"):
+            archive(self.example.directory / f"{name}.tar.gz", f"{name}/NOTICE", b"")
+        self.example.shell("tofu init")
+        self.apply()
+        self.released_arns = [self.example.resource(address)["arn"] for address in (GROUP, BUCKET, *SECRETS)]
+        shutil.copytree(today, sources, dirs_exist_ok=True)
+        changed = {address: actions for address, actions in self.example.planned().items() if actions != ["create"]}
+        self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node"), ["update"]), changed)
+        self.apply("plan")
+
+    def meet_demands_of_company(self) -> None:
+        for name, text in (("company.tf", COMPANY), ("company_override.tf", DEMANDS), ("agent.sh", SCRIPT)):
+            write(self.example.directory / name, text)
+        self.apply()
+        resource = self.example.resource
+        self.assertEqual(self.released_arns, [resource(address)["arn"] for address in (GROUP, BUCKET, *SECRETS)])
+        policy, role = resource("aws_iam_policy.company")["arn"], resource("module.etcd.aws_iam_role.node")
+        self.assertEqual(policy, role["permissions_boundary"])
+        self.assertIn(policy, self.example.shell(f"aws iam list-attached-role-policies --role-name {role['name']}"))
+        groups = [resource(address)["id"] for address in ("aws_security_group.company", "module.etcd.aws_security_group.members")]
+        self.assertCountEqual(groups, resource(TEMPLATE)["network_interfaces"][0]["security_groups"])
+        for user_data in (self.user_data(), resource("aws_instance.client")["user_data"]):
+            self.assertRegex(self.node.boot(user_data), f"(?m)^{re.escape(ODD_TEXT)}\n^setup --role")
+
+    def assert_default_tags(self) -> None:
+        tags = {"CostCenter": "42", "Project": "etcd", "Name": "etcd", "etcd-aws:cluster": "etcd"}
+        self.assertEqual(tags, {tag["Key"]: tag["Value"] for tag in self.group()["Tags"]})
+        launched = {each["resource_type"]: each["tags"] for each in self.example.resource(TEMPLATE)["tag_specifications"]}
+        self.assertEqual(dict.fromkeys(("instance", "volume", "network-interface"), tags), launched)
+
+    def assert_refused(self, options: str) -> None:
+        self.assertIn("deletion_protection refuses this plan", self.example.shell(f"tofu plan {options}", code=1), options)
+
+    def assert_replacements_are_refused(self) -> None:
+        for options in (
+            "-var name=other",
+            "-var name=other -var deletion_protection=false",
+            "-var name=other -target=aws_instance.client",
+            *(f"-replace={address}" for address in ("aws_vpc.main", BUCKET, *SECRETS)),
+        ):
+            self.assert_refused(f"-refresh=false {options}")
+        self.assertIn("The cluster is in us-east-1", self.example.shell("AWS_REGION=eu-west-1 tofu plan", code=1))
+        self.example.assert_no_changes()
+
+    def assert_only_a_boot_that_fails_before_setup_is_given_up(self) -> None:
+        without_bundle = Rendering(Template("etcd-peers"), {}).user_data()
+        for user_data, codes, waiting in ((self.user_data(), {"SETUP_CODE": "1"}, {INSTANCE}), (without_bundle, {}, set())):
+            self.aws.launching = {INSTANCE}
+            self.node.boot(user_data, code=None, **codes)
+            self.assertEqual(waiting, self.aws.launching)
+
+    def go_back_after_failed_update(self) -> None:
+        self.aws.refresh_status, self.aws.launching = "InProgress", {INSTANCE}
+        self.node.boot(self.user_data(), code=3, SCRIPT_CODE="3")
+        self.assertIn("setup failed: cannot run boot_script", self.node.console.read_text())
+        self.assertEqual(set(), self.aws.launching)
+        write(self.example.directory / "agent.sh", "#!/bin/sh\n")
+        self.aws.refreshes.clear()
+        self.apply("-refresh=false")
+        self.assertIn("autoscaling:CancelInstanceRefresh", self.aws.actions)
+        self.assertEqual(1, len(self.aws.refreshes))
+
+        # A node whose etcd has started keeps its hook.
+        self.aws.refresh_status, self.aws.launching = "InProgress", {INSTANCE}
+        start = documented("If an update fails", "start-instance-refresh")
+        self.assertIn("InstanceRefreshInProgress", self.example.shell(start, code=255))
+        self.example.shell(documented("If an update fails", "cancel-instance-refresh") + start)
+        of_provider, by_hand = self.aws.refreshes
+        for name in ("MinHealthyPercentage", "MaxHealthyPercentage", "SkipMatching"):
+            self.assertEqual(of_provider[f"Preferences.{name}"], by_hand[f"Preferences.{name}"])
+
+    def delete_group(self) -> None:
+        self.example.shell("aws autoscaling delete-auto-scaling-group --auto-scaling-group-name etcd --force-delete")
+        self.apply()
+        self.assert_default_tags()
+        said = self.node.boot(self.user_data())
+        self.assertIn(f" --set {WAIT} ", said)
+        self.assertIn(f"ETCD_AWS_SNAPSHOT_LOCATION=s3://{self.released_arns[1].removeprefix('arn:aws:s3:::')} ", said)
+        said = self.node.boot(self.user_data(), VERSION="0.4.0")
+        self.assertNotIn(WAIT, said)
+        self.assertIn("this bundle is too old", said)
+
+        self.example.shell(f"tofu taint {GROUP}")  # as an apply does that has waited for the restore in vain
+        self.assert_refused("-refresh=false")
+        self.example.shell(documented("If the group was deleted", "untaint"))
+
+    def delete_bucket(self) -> None:
+        s3_backends[ACCOUNT]["aws"].delete_bucket(self.example.resource(BUCKET)["bucket"])
+        self.assert_refused("")
+        self.aws.actions.clear()
+        self.example.shell(documented("If the plan is refused", "baseline"), text="yes\n")
+        self.assertNotIn("autoscaling:DeleteAutoScalingGroup", self.aws.actions)
+        self.assertIn(self.example.resource(BUCKET)["bucket"], s3_backends[ACCOUNT]["aws"].buckets)
+
+    def turn_protection_off(self) -> None:
+        self.aws.refreshes.clear()
+        self.apply("-refresh=false -var deletion_protection=false")
+        self.assertEqual([], self.aws.refreshes)
+        self.assertIn("delete", self.example.planned("-refresh=false -var deletion_protection=false -var name=other")[GROUP])
