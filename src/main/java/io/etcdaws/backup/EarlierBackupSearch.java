@@ -3,7 +3,7 @@ package io.etcdaws.backup;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStores;
-import io.etcdaws.membership.round.BackupSource;
+import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.aws.Node;

@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.NoticeWatcher;
@@ -12,7 +13,6 @@ import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.round.Actuators;
 import io.etcdaws.membership.round.Actuators.SnapshotSaver;
-import io.etcdaws.membership.round.BackupSource;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.round.Reconciler;

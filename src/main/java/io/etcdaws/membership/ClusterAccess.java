@@ -1,7 +1,7 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.compare.Comparer;
-import io.etcdaws.membership.round.BackupSource;
+import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.membership.round.Inquirer;
 import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;

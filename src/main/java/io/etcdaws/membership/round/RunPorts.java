@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.NoticeWatcher;

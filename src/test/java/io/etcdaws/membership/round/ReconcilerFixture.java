@@ -16,6 +16,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.change.MembershipChanger.Apply;
+import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;

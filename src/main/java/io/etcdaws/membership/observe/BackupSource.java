@@ -1,4 +1,4 @@
-package io.etcdaws.membership.round;
+package io.etcdaws.membership.observe;
 
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.aws.Node;
