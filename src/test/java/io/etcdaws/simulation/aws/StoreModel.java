@@ -1,6 +1,7 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.StoredDates;
@@ -217,5 +218,9 @@ public final class StoreModel {
 
         @Override
         public void close() {}
+    }
+
+    public boolean hasSnapshotOfAnotherThan(ClusterId cluster) {
+        return files.keySet().stream().anyMatch(it -> it.endsWith(".db.gz") && !it.contains("/" + cluster + "/"));
     }
 }

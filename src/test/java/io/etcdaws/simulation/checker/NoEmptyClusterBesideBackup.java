@@ -8,7 +8,7 @@ import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.util.HashSet;
 import java.util.Set;
 
-/** If the group waits for its backup, a cluster begins to serve after the first snapshot only if the tag has announced it. */
+/** If the group waits for its backup, a cluster begins to serve beside the snapshots of another one only if the tag has announced it. */
 public final class NoEmptyClusterBesideBackup extends Invariant {
     private final Simulation world;
     private final Set<ClusterId> served = new HashSet<>();
@@ -24,7 +24,7 @@ public final class NoEmptyClusterBesideBackup extends Invariant {
                 && served.add(cluster)
                 && !world.strays.contains(cluster)
                 && world.aws.tag.isEmpty()
-                && world.store.hasSnapshot()) {
+                && world.store.hasSnapshotOfAnotherThan(cluster)) {
             throw violated("cluster " + cluster + " has formed although the backup has an earlier one");
         }
     }
