@@ -207,6 +207,10 @@ final class S3Bucket implements AutoCloseable {
                 });
                 pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_BETWEEN_COPIES));
             }
+            if (!answer.isDone()) {
+                // A copy was faster, so the store works, and the usual connections may all hang.
+                transport.renewConnections();
+            }
             cancel();
             return first.join();
         }

@@ -98,6 +98,10 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
         }
     }
 
+    void renewConnections() {
+        http.renewConnections();
+    }
+
     private static HttpRequest toPekko(SdkHttpRequest request, RequestEntity body) {
         String authority = request.getUri().getRawAuthority();
         String path = request.encodedPath().isEmpty() ? "/" : request.encodedPath();

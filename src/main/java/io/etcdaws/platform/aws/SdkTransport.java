@@ -29,6 +29,11 @@ public final class SdkTransport {
                 .asyncConfiguration(async -> async.advancedOption(FUTURE_COMPLETION_EXECUTOR, executor));
     }
 
+    /** Keeps later requests from waiting for connections that hang. */
+    public void renewConnections() {
+        http.renewConnections();
+    }
+
     public void close() {
         credentials.close();
     }

@@ -44,7 +44,7 @@ public final class PooledHttp {
     private final HttpsConnectionContext tls;
     private final LoggingAdapter log;
 
-    /** Pekko finds pools by their settings, so these are created once. */
+    /** Pekko finds pools by their settings, so these are kept. */
     private final Map<Route, ConnectionPoolSettings> pools = new ConcurrentHashMap<>();
 
     public record Response(HttpResponse head, ByteString body) {
@@ -100,6 +100,11 @@ public final class PooledHttp {
                     }
                     return response;
                 });
+    }
+
+    /** Sends later requests over new connections. The old pools finish their requests, and end when they are idle. */
+    public void renewConnections() {
+        pools.clear();
     }
 
     private Route routeTo(Uri uri) {

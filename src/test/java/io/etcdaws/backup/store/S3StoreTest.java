@@ -450,6 +450,22 @@ class S3StoreTest {
         assertTrue(attempt.contains("attempt=1"), attempt);
     }
 
+    /** Otherwise each request after an outage would wait for its copy, until the dead connections time out. */
+    @Test
+    @Tag("slow")
+    void connectionsThatHangDoNotDelayLaterRequests() throws IOException {
+        int connectionsOfAPool = 4;
+        for (int hung = 0; hung < connectionsOfAPool; hung++) {
+            fail("List", 1, ScriptedServer.HANG);
+            run("List");
+        }
+
+        run("Put");
+
+        // A copy has only one attempt.
+        assertEquals(Optional.of("attempt=1; max=3"), requests("Put").get(0).header("amz-sdk-request"));
+    }
+
     @Test
     @Tag("slow")
     void aCopyRecognizesTheFileOfAnUploadWhoseAnswerWasLost() throws IOException {
