@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -41,16 +42,31 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     /**
      * The times are on the monotonic clock.
      *
+     * @param stopped the instances that the rounds have seen stopped. A look needs the store, which may fail for as long as a stop lasts
      * @param countdown empty until a restore has been announced
      * @param begins when this node's announced restore begins; empty while it waits
      * @param news when the restore begins, or why it waits
      */
     public record State(
             Terminations ended,
+            Map<InstanceId, Instance> stopped,
             Optional<Countdown> countdown,
             Optional<Instant> begins,
             Instant nextLook,
-            Optional<Problem> news) {}
+            Optional<Problem> news) {
+        State(
+                Terminations ended,
+                Optional<Countdown> countdown,
+                Optional<Instant> begins,
+                Instant nextLook,
+                Optional<Problem> news) {
+            this(ended, Map.of(), countdown, begins, nextLook, news);
+        }
+
+        State withStopped(Map<InstanceId, Instance> instances) {
+            return new State(ended, instances, countdown, begins, nextLook, news);
+        }
+    }
 
     private final BackupParts parts;
     private final Supplier<RestoreAccess> restores;
@@ -84,14 +100,15 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         if (!isNeeded(occasion)) {
             return initial();
         }
-        return state.begins().filter(occasion::hasReached).isPresent()
-                ? new State(
-                        state.ended(),
-                        state.countdown(),
-                        state.begins(),
-                        state.nextLook(),
-                        Optional.of(RecoveryNews.RESTORING))
-                : state;
+        boolean restores = state.begins().filter(occasion::hasReached).isPresent();
+        return new State(
+                state.ended(),
+                Terminations.stillStopped(
+                        state.stopped(), occasion.seen().otherInstances().toList()),
+                state.countdown(),
+                state.begins(),
+                state.nextLook(),
+                restores ? Optional.of(RecoveryNews.RESTORING) : state.news());
     }
 
     private boolean isNeeded(Occasion occasion) {
@@ -102,7 +119,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     public Optional<Work<State>> due(State state, Occasion occasion) {
         return Work.when(isNeeded(occasion) && occasion.hasReached(state.nextLook()), DEADLINE, () -> {
             State after = look(state, occasion);
-            return any -> after;
+            return latest -> after.withStopped(latest.stopped());
         });
     }
 
@@ -118,7 +135,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         Optional<Countdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
         try (RestoreAccess access = restores.get()) {
-            rule = gather(rule, occasion, access.ports());
+            rule = gather(rule, before.stopped().values(), occasion, access.ports());
             Optional<Problem> objection = rule.objection();
             if (objection.isPresent()) {
                 return waiting(rule, Optional.empty(), BETWEEN_LOOKS, objection.get());
@@ -141,10 +158,10 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     }
 
     /** An interrupted restore has its data, and can finish while the store fails. */
-    private Recovering gather(Recovering known, Occasion occasion, RestorePorts ports)
+    private Recovering gather(Recovering known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
             throws CommandFailed, IOException {
         try {
-            return withEvidence(known, occasion, ports);
+            return withEvidence(known, stopped, occasion, ports);
         } catch (IOException e) {
             if (Recovering.isInterruptedHere(known.seen())) {
                 return known;
@@ -153,7 +170,8 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         }
     }
 
-    private Recovering withEvidence(Recovering known, Occasion occasion, RestorePorts ports)
+    private Recovering withEvidence(
+            Recovering known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
             throws CommandFailed, IOException {
         Observation seen = known.seen();
         LastSigns life = occasion.stateOf(SignOfLifeJob.State.class)
@@ -171,7 +189,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         Collection<Instance> answer =
                 ids.isEmpty() ? List.of() : ports.aws().lookUp(ids, seen).values();
         Instant now = then.plus(Duration.between(asked, parts.clock().instant()));
-        return rule.told(answer, now, store.isPresent());
+        return rule.told(stopped, now, store.isPresent()).told(answer, now, store.isPresent());
     }
 
     /** Until its time, an attempt ends with the choice of the data. The countdown begins when that first succeeds. */

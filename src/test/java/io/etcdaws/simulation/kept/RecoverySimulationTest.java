@@ -68,6 +68,14 @@ final class RecoverySimulationTest {
     }
 
     @Test
+    void aStopCountsAlthoughTheStoreFailsUntilTheTermination() {
+        KeptSchedule.of(1, 1, Version.V3_5, 480_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS)
+                .at(LOSS + 9_000, Kind.BUCKET_FAILS, 0, 365)
+                .at(LOSS + 10_000, Kind.STOP_MAJORITY, 0, 1)
+                .assertAlwaysReaches(1, "ends: STOPPED", BEGINS, "serves the restored data", "converged");
+    }
+
+    @Test
     void aLearnerRecoversFromItsOwnDataAfterTheLossOfTheOnlyVoter() {
         KeptSchedule.of(1, 1, Version.V3_5, 140_000, Option.RECOVERY, Option.SNAPSHOTS, Option.HOOKS)
                 .at(LOSS, Kind.TERMINATE_BESIDE_LEARNER, 0, 1)

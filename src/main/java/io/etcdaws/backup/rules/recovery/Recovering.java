@@ -282,9 +282,7 @@ public record Recovering(
         Instant lastUnseen = lastUnseen(choice);
         Optional<Instant> complete = life.completeUntil(data.version())
                 .filter(any -> data.version().isOf(life.latest().orElseThrow().cluster()));
-        Optional<Duration> unproven = lastUnseen.equals(Instant.MAX)
-                ? Optional.empty()
-                : complete.map(until -> Duration.between(until, lastUnseen));
+        Optional<Duration> unproven = unprovenSince(complete, choice);
         if (unproven.filter(this::isWithinMaxLoss).isPresent()) {
             return Optional.empty();
         }
@@ -292,9 +290,30 @@ public record Recovering(
                 + complete.map(until -> "It has all writes until " + seconds(until) + ", but the")
                         .orElse("It lacks later writes, and the")
                 + " cluster may have served until " + seconds(lastUnseen.isAfter(now) ? now : lastUnseen)
-                + unproven.map(it -> ". recovery.max-loss = " + asSetting(it) + " would have been enough, but it is "
-                                + asSetting(maxLoss))
+                + unproven.map(it -> enough(it, afterRestart().unprovenSince(complete, choice)))
                         .orElse(""));
+    }
+
+    private Optional<Duration> unprovenSince(Optional<Instant> complete, Choice choice) {
+        Instant lastUnseen = lastUnseen(choice);
+        return complete.filter(any -> !lastUnseen.equals(Instant.MAX))
+                .map(until -> Duration.between(until, lastUnseen));
+    }
+
+    private Recovering afterRestart() {
+        return new Recovering(seen, life, ended.afterRestart(), agreement, maxLoss, now);
+    }
+
+    /** A new value in the environment needs a restart, so the value must be enough for the next process, too. */
+    private String enough(Duration unproven, Optional<Duration> afterRestart) {
+        String text = ". recovery.max-loss = " + asSetting(afterRestart.orElse(unproven))
+                + " would have been enough, but it is " + asSetting(maxLoss);
+        if (afterRestart.isEmpty()) {
+            return text + ". That value holds only until etcd-aws restarts";
+        }
+        return afterRestart.get().equals(unproven)
+                ? text
+                : text + ". That value counts until the termination, as etcd-aws does after a restart";
     }
 
     private boolean isWithinMaxLoss(Duration unproven) {

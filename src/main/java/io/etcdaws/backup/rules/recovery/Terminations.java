@@ -21,9 +21,14 @@ import java.util.function.BinaryOperator;
  * @param begun when the termination of each had begun, at the latest, or the stop that lasted until then
  * @param complete those that are terminated. An instance that is shutting down may still run etcd
  * @param stops the instances that were seen stopped, and not running since. EC2 reports only the latest change of a state
+ * @param dated the times of termination that EC2 itself reports
  */
-public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> complete, Map<InstanceId, Stop> stops) {
-    public static final Terminations NONE = new Terminations(Map.of(), Set.of(), Map.of());
+public record Terminations(
+        Map<InstanceId, Instant> begun,
+        Set<InstanceId> complete,
+        Map<InstanceId, Stop> stops,
+        Map<InstanceId, Instant> dated) {
+    public static final Terminations NONE = new Terminations(Map.of(), Set.of(), Map.of(), Map.of());
 
     /** A stop, and the start before it. A start between two answers shows only in the time of the last start. */
     public record Stop(Optional<Instant> startedAt, Instant at) {}
@@ -32,6 +37,7 @@ public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> compl
         begun = Map.copyOf(begun);
         complete = Set.copyOf(complete);
         stops = Map.copyOf(stops);
+        dated = Map.copyOf(dated);
     }
 
     /**
@@ -43,11 +49,12 @@ public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> compl
         Map<InstanceId, Instant> times = new HashMap<>(begun);
         Set<InstanceId> terminated = new HashSet<>(complete);
         Map<InstanceId, Stop> stopped = new HashMap<>(stops);
+        Map<InstanceId, Instant> dates = new HashMap<>(dated);
         for (Instance instance : answer) {
-            Instant at = stoppedSince(instance)
-                    .or(() -> instance.endedAt()
-                            .filter(it -> isStoresTime && it.isBefore(now) && !wasStartedAfter(it, instance)))
-                    .orElse(now);
+            Optional<Instant> reported =
+                    instance.endedAt().filter(it -> isStoresTime && it.isBefore(now) && !wasStartedAfter(it, instance));
+            Instant latest = reported.orElse(now);
+            Instant at = stoppedSince(instance).filter(latest::isAfter).orElse(latest);
             switch (instance.state()) {
                 case SHUTTING_DOWN, TERMINATED ->
                     times.merge(instance.id(), at, BinaryOperator.minBy(Instant::compareTo));
@@ -57,9 +64,29 @@ public record Terminations(Map<InstanceId, Instant> begun, Set<InstanceId> compl
             }
             if (isTerminated(instance)) {
                 terminated.add(instance.id());
+                reported.ifPresent(it -> dates.put(instance.id(), it));
             }
         }
-        return new Terminations(times, terminated, stopped);
+        return new Terminations(times, terminated, stopped, dates);
+    }
+
+    /** What a later process can still learn from EC2. It has seen no stop, and can set no bound to a termination without a time. */
+    Terminations afterRestart() {
+        return new Terminations(dated, complete, Map.of(), dated);
+    }
+
+    /** Keeps what EC2 has said about each stopped instance until it runs again, so that it can be {@linkplain #with added} later. */
+    public static Map<InstanceId, Instance> stillStopped(
+            Map<InstanceId, Instance> before, Collection<Instance> answer) {
+        Map<InstanceId, Instance> stopped = new HashMap<>(before);
+        for (Instance instance : answer) {
+            switch (instance.state()) {
+                case STOPPED -> stopped.put(instance.id(), instance);
+                case PENDING, RUNNING, STOPPING -> stopped.remove(instance.id());
+                case SHUTTING_DOWN, TERMINATED, NOT_FOUND, UNDESCRIBED -> {}
+            }
+        }
+        return Map.copyOf(stopped);
     }
 
     private Optional<Instant> stoppedSince(Instance instance) {

@@ -262,6 +262,38 @@ class RecoveringTest {
         assertEquals(Duration.ofSeconds(5), recovery().unproven());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void namesALimitThatIsEnoughForAProcessThatHasNotSeenTheStop(int count) {
+        hadMembers(count);
+        report(InstanceState.STOPPED, 75, 2, 3);
+        terminate(375, 2, 3);
+        assertWaits("recovery.max-loss = 375s would have been enough");
+
+        maxLoss = Duration.ofSeconds(375);
+        ended = Terminations.NONE;
+        terminate(375, 2, 3);
+        assertEquals(maxLoss, recovery().unproven());
+    }
+
+    @Test
+    void saysThatARestartOutdatesTheLimitIfEc2DoesNotDateTheTermination() {
+        hadMembers(1);
+        lastStart = 20;
+        terminate(5, 2);
+
+        assertWaits("15m would have been enough, but it is 1m. That value holds only until etcd-aws restarts");
+    }
+
+    @Test
+    void aStopWithoutATimeIsNotLaterThanTheTermination() {
+        hadMembers(1);
+        report(InstanceState.STOPPED, lastStart - 1, 2);
+        terminate(8, 2);
+
+        assertEquals(Duration.ofSeconds(8), recovery().unproven());
+    }
+
     @Test
     void aStopProvesNothingIfTheInstanceWasStartedBetweenTwoAnswers() {
         hadMembers(1);
