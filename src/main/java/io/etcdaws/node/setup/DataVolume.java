@@ -69,7 +69,7 @@ record DataVolume(Host host) {
         }
         List<String> used = new ArrayList<>();
         for (String disk : disks) {
-            if (!isBlank(disk)) {
+            if (!Files.notExists(host.path(disk)) && !isBlank(disk)) {
                 used.add(disk);
             }
         }

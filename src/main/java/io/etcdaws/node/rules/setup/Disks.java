@@ -33,6 +33,7 @@ public final class Disks {
         return devices.stream()
                 .filter(device -> device.type().equals("disk") && !device.readOnly() && !device.mounted())
                 .filter(device -> !device.model().matches(".*Instance.*Storage.*"))
+                .filter(device -> !device.path().startsWith("/dev/zram"))
                 .map(Device::path)
                 .filter(disk -> devices.stream().noneMatch(part -> part.parent().equals(disk)))
                 .toList();

@@ -66,6 +66,14 @@ class FailedBootTest {
         assertEquals(List.of(), callsOfAws());
     }
 
+    @ParameterizedTest
+    @CsvSource({"/dev/zram0, abandoning the launch", "/dev/xvdf, /dev/xvdf may have data"})
+    void anUnreadableDiskKeepsTheInstanceUnlessItIsInMemory(String disk, String outcome) throws IOException {
+        setup.host.write(disk, "");
+        setup.host.prints("lsblk", disk + " disk 0   \n");
+        setup.fails(WRONG, 2, outcome);
+    }
+
     @Test
     void anInstanceWhoseEtcdWaitsForItsStartStays() {
         setup.host.prints("systemctl show -P ActiveState etcd.service", "activating");
