@@ -84,9 +84,11 @@ class TakeoverTest(unittest.TestCase):
             self.assertEqual("", first.run("find", "/etc", "-path", "*etcd-aws*", "-type", "f"))
             no_java = "/etc/systemd/system/etcd.service.d/hardening.conf"
             first.write("[Service]\nInaccessiblePaths=/opt\n", no_java)
+            first.run("systemctl", "daemon-reload")
             self.assertIn("The old etcd.service runs with its data", take_over(first, code=1))
             self.assertEqual((before, ""), (relied_on(cluster), first.run("find", "/etc", "-path", "*etcd-aws*", "-type", "f")))
             first.run("rm", no_java)
+            first.run("systemctl", "daemon-reload")
             for node in cluster.nodes:
                 take_over(node)
             self.assert_taken_over(cluster, before)
@@ -128,6 +130,14 @@ class TakeoverTest(unittest.TestCase):
                 self.assertEqual("inactive", unit_property(node, "etcd3", "ActiveState"))
             self.assert_taken_over(cluster, before)
             self.join(cluster, self.replace_last_instance(cluster), said)
+
+    def test_anOldCopyOfTheDataBelowAMountOfTheUnitIsRefused(self) -> None:
+        with HandMadeCluster(1) as cluster:
+            (node,) = cluster.nodes
+            node.write("[Service]\nBindPaths=/srv/moved:/srv/data\n", "/etc/systemd/system/etcd3.service.d/moved.conf")
+            node.run("sh", "-ec", "systemctl stop etcd3; cp -a /srv/data /srv/moved; systemctl daemon-reload; systemctl start etcd3")
+            cluster.await_service()
+            self.assertIn("etcd sees other files at /srv/data", take_over(node, code=1))
 
 
 class ByHandTest(unittest.TestCase):

@@ -4,8 +4,11 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.takeover.NeededFile;
+import io.etcdaws.node.rules.takeover.OldUnit;
 import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -25,8 +28,7 @@ record ForeignEtcd(Host host, long process, String unit) {
             Fix.of("move the data to a new cluster instead: see \"With new machines\" in docs/take-over.md");
 
     private static final Pattern UNIT = Pattern.compile("(?m)/system\\.slice/(?:.*/)?([^/\n]+\\.service)$");
-    private static final List<String> OTHER_COMMANDS =
-            List.of("ExecCondition", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost");
+    private static final int SIGTERM = 15;
 
     /** Fails unless a unit runs it, because there would be no way back. */
     static ForeignEtcd find(Host host) throws IOException, CommandFailed {
@@ -142,17 +144,11 @@ record ForeignEtcd(Host host, long process, String unit) {
             found.add("etcd runs as the user " + status("Uid")
                     + ", who would lose access to the data. Run it as etcd or root");
         }
-        for (String command : OTHER_COMMANDS) {
-            if (!host.systemd().property(command, unit).isEmpty()) {
-                found.add(unit + " has " + command
-                        + "=, which may change the members or need root. Remove that line, and reload systemd");
-            }
-        }
-        for (String relation : List.of("RequiredBy", "BoundBy", "ConsistsOf")) {
-            String others = host.systemd().property(relation, unit);
-            if (!others.isEmpty()) {
-                found.add(others + " would stop with " + unit + ". Use Wants= for that dependency, and reload systemd");
-            }
+        found.addAll(readUnit().obstacles());
+        if (hasShellWithTrap()) {
+            found.add(
+                    "the script of " + unit
+                            + " has a trap, which may change the members or the data when etcd stops. Let the script start etcd with exec");
         }
         if (!unit.equals(Units.ETCD)
                 && !host.systemd().property("FragmentPath", Units.ETCD).isEmpty()) {
@@ -162,9 +158,45 @@ record ForeignEtcd(Host host, long process, String unit) {
         return found;
     }
 
+    OldUnit readUnit() throws IOException {
+        Map<String, String> properties = new TreeMap<>();
+        for (String name : OldUnit.PROPERTIES) {
+            properties.put(name, host.systemd().property(name, unit));
+        }
+        return new OldUnit(unit, properties);
+    }
+
+    private boolean hasShellWithTrap() throws IOException {
+        String main = host.systemd().property("MainPID", unit);
+        return !main.equals(Long.toString(process)) && new BigInteger(status(main, "SigCgt"), 16).testBit(SIGTERM - 1);
+    }
+
+    /** The file must exist. */
+    NeededFile inspect(String file) throws IOException {
+        Path real = host.path(file).toRealPath();
+        String path = "/" + host.machine().root().relativize(real);
+        Path forEtcd = file("root" + path);
+        // The last line is the mount on top.
+        String[] mount = host.programs()
+                .require("findmnt", "-nlo", "FSTYPE,TARGET", "-T", real.toString())
+                .replaceFirst("(?s).*\n", "")
+                .split(" +", 2);
+        return new NeededFile(
+                path,
+                Files.exists(forEtcd) && Files.isSameFile(real, forEtcd),
+                new NeededFile.Mount(
+                        mount[0],
+                        mount[1],
+                        !host.systemd().property("FragmentPath", mount[1]).isEmpty()));
+    }
+
     private String status(String field) throws IOException {
-        return Pattern.compile("(?m)^" + field + ":\\s*(\\d+)")
-                .matcher(Files.readString(file("status")))
+        return status(Long.toString(process), field);
+    }
+
+    private String status(String ofProcess, String field) throws IOException {
+        return Pattern.compile("(?m)^" + field + ":\\s*(\\w+)")
+                .matcher(Files.readString(host.path("/proc/" + ofProcess + "/status")))
                 .results()
                 .findFirst()
                 .map(it -> it.group(1))

@@ -49,8 +49,9 @@ record TakeOverPlan(
         }
         UsedOptions used = UsedOptions.of(etcd);
         Derivation derived = new Derivation(used.options(), etcd.workingDirectory());
-        refuse(Stream.of(etcd.obstacles(), derived.obstacles(), inaccessible(etcd, derived))
+        refuse(Stream.of(etcd.obstacles(), derived.obstacles(), inaccessible(etcd, derived), misplaced(etcd, derived))
                 .flatMap(List::stream)
+                .distinct()
                 .toList());
         for (String program : etcd.links().values()) {
             EtcdUser.of(host.machine()).requireNoAccess(program);
@@ -100,6 +101,25 @@ record TakeOverPlan(
         found.addAll(denied(user, "-w", "write", derived.filesToWrite()));
         found.addAll(denied(user, "-x", "run", List.of(etcd.program())));
         found.addAll(denied(user, "-x", "enter", parents));
+        return found;
+    }
+
+    private static List<String> misplaced(ForeignEtcd etcd, Derivation derived) throws IOException {
+        List<String> found = new ArrayList<>();
+        List<String> needed = new ArrayList<>(derived.neededFiles());
+        needed.add(etcd.program());
+        String log = derived.dataDirectory() + "/member/wal";
+        if (derived.logDirectory().isEmpty()) {
+            needed.add(log);
+            if (Files.isSymbolicLink(etcd.host().path(log))) {
+                found.add(log + " is a link. Name its target with etcd's option wal-dir, and restart etcd");
+            }
+        }
+        for (String file : needed) {
+            if (Files.exists(etcd.host().path(file))) {
+                etcd.inspect(file).obstacle().ifPresent(found::add);
+            }
+        }
         Path data = etcd.host().path(derived.dataDirectory());
         if (!Files.exists(data)
                 || !etcd.running()
@@ -175,6 +195,7 @@ record TakeOverPlan(
         derived.leftOut()
                 .forEach(origin -> lines.add("  leave out " + origin + ": a member with data does not need it"));
         ignored.forEach(origin -> lines.add("  leave out " + origin + ": this etcd ignores it"));
+        etcd.readUnit().warnings(etcd.program()).forEach(it -> lines.add("warning: " + it));
         lines.add(
                 survey.isAlone()
                         ? "warning: this is the only member, so clients cannot connect while etcd restarts"

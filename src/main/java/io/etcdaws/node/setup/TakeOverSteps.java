@@ -105,8 +105,9 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
         }
     }
 
+    /** This also works for a unit without the section [Install]. */
     private void enableUnit() throws IOException {
-        host.systemd().require("-q", "enable", Units.ETCD);
+        host.systemd().require("-q", "add-wants", "multi-user.target", Units.ETCD);
         host.machine().flush(Layout.UNITS);
     }
 

@@ -43,7 +43,23 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
                     "the member did not come back: " + why.get(),
                     Fix.of("find the cause in the log", ToolCommand.LOG_OF_ETCD));
         }
+        if (!runsTheNewWay()) {
+            throw Host.failure(
+                    "another program has started etcd with its old settings",
+                    Fix.of("pause all that starts etcd, such as a watchdog or a configuration agent"));
+        }
         delete(UnfinishedTakeOver.FILE);
+    }
+
+    private boolean runsTheNewWay() throws IOException {
+        return TakenOverUnit.hasStarted(new ForeignEtcd(host, host.systemd().etcdProcess(), Units.ETCD).environment());
+    }
+
+    private Retreat.Serves howItServes(Host.Cluster cluster) throws IOException {
+        if (whyNotServing(Units.ETCD, cluster).isPresent()) {
+            return Retreat.Serves.NOT;
+        }
+        return runsTheNewWay() ? Retreat.Serves.NEW_WAY : Retreat.Serves.OLD_WAY;
     }
 
     private void start(String unit) throws IOException {
@@ -89,7 +105,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
     }
 
     private String retreat(Host.Cluster cluster, boolean stopped) throws IOException {
-        return switch (Retreat.next(whyNotServing(Units.ETCD, cluster).isEmpty(), hasItsData(), stopped)) {
+        return switch (Retreat.next(howItServes(cluster), hasItsData(), stopped)) {
             case KEEP_SERVING -> "The member serves with the new settings, so they stay";
             case KEEP_NEW_SETTINGS -> {
                 start(Units.ETCD);

@@ -83,6 +83,12 @@ public final class Derivation {
                 .toList();
     }
 
+    /** The files and directories without which this member cannot start. */
+    public List<String> neededFiles() {
+        return Stream.concat(named("(data|wal)-dir").map(EtcdOption::value), filesToRead().stream())
+                .toList();
+    }
+
     public List<String> filesToWrite() {
         return named("log-outputs?")
                 .flatMap(it -> it.values().stream())
@@ -187,10 +193,7 @@ public final class Derivation {
                                 + "), but only TCP ports from 1024 on can be kept");
                     }
                 }));
-        Stream.concat(named("(data|wal)-dir").map(EtcdOption::value), filesToRead().stream())
-                .filter(path -> path.matches("/(home|root|tmp|var/tmp|run/user)(/.*)?|.*[*?\\[\\\\\"'].*"))
-                .forEach(path -> obstacles.add("the units of etcd-aws cannot use " + path
-                        + ". Move it to a plain path outside home and temporary directories"));
+        neededFiles().forEach(path -> NeededFile.whyUnusable(path).ifPresent(obstacles::add));
         named("(data|wal)-dir")
                 .filter(it -> it.value().matches("/(etc|opt|usr|usr/local|var|var/lib)?"))
                 .forEach(it -> obstacles.add("etcd's user must not own " + it.value() + " (" + it.origin()

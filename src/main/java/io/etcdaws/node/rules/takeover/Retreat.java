@@ -10,19 +10,26 @@ public enum Retreat {
     STOP_NEW_UNIT,
     START_OLD_UNIT;
 
+    /** With which settings the member serves. Another program may have started it before systemd knew the new ones. */
+    public enum Serves {
+        NOT,
+        OLD_WAY,
+        NEW_WAY
+    }
+
     /**
      * The next step.
      *
      * @param hasItsData whether the data directory still has the member that was taken over
      * @param stopped whether this run has stopped the new unit
      */
-    public static Retreat next(boolean serves, boolean hasItsData, boolean stopped) {
-        if (serves) {
+    public static Retreat next(Serves serves, boolean hasItsData, boolean stopped) {
+        if (serves == Serves.NEW_WAY) {
             return KEEP_SERVING;
         }
         if (!hasItsData) {
             return KEEP_NEW_SETTINGS;
         }
-        return stopped ? START_OLD_UNIT : STOP_NEW_UNIT;
+        return stopped || serves == Serves.OLD_WAY ? START_OLD_UNIT : STOP_NEW_UNIT;
     }
 }

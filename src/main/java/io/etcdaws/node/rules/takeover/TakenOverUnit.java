@@ -92,6 +92,12 @@ public final class TakenOverUnit {
                         + String.join(", ", dropped) + ". Use --again to keep the options of the last run"));
     }
 
+    /** Whether systemd has started a process with the {@link #SWITCH}, which gives it the state directory of etcd-aws. */
+    public static boolean hasStarted(Map<String, String> environment) {
+        return List.of(environment.getOrDefault("STATE_DIRECTORY", "").split(":"))
+                .contains(Layout.STATE);
+    }
+
     /** The variables that are no options of etcd, but change how it runs. */
     public static Map<String, String> ofRuntime(Map<String, String> environment) {
         Map<String, String> kept = new TreeMap<>(environment);

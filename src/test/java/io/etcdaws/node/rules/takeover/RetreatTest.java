@@ -8,14 +8,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetreatTest {
     @ParameterizedTest
     @CsvSource({
-        "true, true, false, KEEP_SERVING",
-        "false, false, false, KEEP_NEW_SETTINGS",
-        "false, false, true, KEEP_NEW_SETTINGS",
-        "false, true, false, STOP_NEW_UNIT",
-        "false, true, true, START_OLD_UNIT"
+        "OLD_WAY, true, false, START_OLD_UNIT",
+        "NEW_WAY, true, false, KEEP_SERVING",
+        "NOT, false, false, KEEP_NEW_SETTINGS",
+        "NOT, false, true, KEEP_NEW_SETTINGS",
+        "NOT, true, false, STOP_NEW_UNIT",
+        "NOT, true, true, START_OLD_UNIT"
     })
     void theOldUnitStartsOnlyWithItsDataAndAfterTheNewOneHasStopped(
-            boolean serves, boolean hasItsData, boolean stopped, Retreat next) {
+            Retreat.Serves serves, boolean hasItsData, boolean stopped, Retreat next) {
         assertEquals(next, Retreat.next(serves, hasItsData, stopped));
     }
 }

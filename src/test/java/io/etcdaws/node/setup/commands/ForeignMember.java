@@ -51,6 +51,7 @@ final class ForeignMember implements Host.Cluster {
     int instances = 3;
     int stops;
     boolean newWayFails;
+    boolean hasInstallSection = true;
     String newName = "etcd1";
     Optional<ClusterTag> tag = Optional.empty();
     Optional<String> holder = Optional.empty();
@@ -69,7 +70,7 @@ final class ForeignMember implements Host.Cluster {
         host.write("/data/member/snap/db", "data");
         host.write("/proc/7/cgroup", "0::/system.slice/" + unit + "\n");
         host.write("/proc/7/status", "PPid:\t1\nUid:\t0\t0\n");
-        host.write("/proc/7/environ", "ETCD_SNAPSHOT_COUNT=5\0ETCD_ROOT_PASSWORD=hunter2\0GOGC=50\0");
+        host.prints("findmnt", "ext4 /");
         hasFlags("");
         host.prints("id --user etcd", "4711");
         host.on(
@@ -120,6 +121,11 @@ final class ForeignMember implements Host.Cluster {
 
     void run(Way next) throws IOException {
         way = next;
+        host.write(
+                "/proc/7/environ",
+                next == Way.NEW
+                        ? "STATE_DIRECTORY=/var/lib/etcd:/var/lib/etcd-aws\0"
+                        : "ETCD_SNAPSHOT_COUNT=5\0ETCD_ROOT_PASSWORD=hunter2\0GOGC=50\0");
         link("/proc/7/fd/3", host.machine.path(next == Way.STOPPED ? "/dev/null" : "/data/member/snap/db"));
     }
 
@@ -131,7 +137,11 @@ final class ForeignMember implements Host.Cluster {
         boolean succeeds = true;
         switch (words.get(0)) {
             case "daemon-reload" -> knowsSwitch = has(TakenOverUnit.SWITCH);
-            case "enable" -> enabled.addAll(units);
+            case "enable" ->
+                units.stream()
+                        .filter(it -> hasInstallSection || !it.equals(unit))
+                        .forEach(enabled::add);
+            case "add-wants" -> enabled.add(units.get(1));
             case "disable" -> units.forEach(enabled::remove);
             case "is-enabled" -> succeeds = enabled.containsAll(units);
             case "is-active" -> succeeds = runs;

@@ -15,6 +15,7 @@ import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.setup.commands.ForeignMember.Way;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +172,71 @@ class TakeOverTest {
         assertPrinted("With new machines");
         member.run(Way.STOPPED);
         refuses("no member of etcd runs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FragmentPath, /run/systemd/transient/etcd.service, is a temporary unit",
+        "CanStart, no, would not start etcd.service again",
+        "NeedDaemonReload, yes, have changed since systemd read them",
+        "RequisiteOf, api.service, api.service would stop",
+        "DropInPaths, /etc/systemd/system/etcd.service.d/zz-local.conf, zz-local.conf would override"
+    })
+    void aUnitThatCannotBeSwitchedBothWaysIsRefused(String property, String value, String reason) throws IOException {
+        host.prints("systemctl show -P " + property, value);
+        refuses(reason);
+    }
+
+    @Test
+    void aUnitWithoutAnInstallSectionStartsAtTheNextBoot() throws IOException {
+        member.hasInstallSection = false;
+        member.enabled.clear();
+        setup.succeeds(TAKE_OVER);
+        member.boot();
+        assertEquals(Way.NEW, member.way);
+    }
+
+    @Test
+    void aWrapperIsNamedAndMustNotActWhenItIsStopped() throws IOException {
+        host.prints("systemctl show -P MainPID", "1");
+        host.prints("systemctl show -P ExecStart ", "{ path=/opt/run-etcd ; argv[]=/opt/run-etcd hunter2 }");
+        member.link("/proc/1/exe", host.machine.path("/bin/sh"));
+        host.write("/proc/1/status", "SigCgt:\t000000004b817efb\n");
+        refuses("has a trap");
+        host.write("/proc/1/status", "SigCgt:\t0000000000010002\n");
+        setup.succeeds(TAKE_OVER + "--dry-run");
+        assertPrinted("warning: etcd will start without /opt/run-etcd. ");
+    }
+
+    @Test
+    void filesThatARebootWouldTakeAwayAreRefused() throws IOException {
+        host.prints("findmnt", "tmpfs /data");
+        refuses("/data is only in memory");
+        host.prints("findmnt", "xfs /data");
+        refuses("systemd would not mount /data");
+        host.prints("systemctl show -P FragmentPath /data", "/run/systemd/generator/data.mount");
+        setup.succeeds(TAKE_OVER);
+    }
+
+    @Test
+    void aLinkHidesNeitherAHomeDirectoryNorASeparateLog() throws IOException {
+        member.hasFlags("--key-file /key.pem");
+        member.link("/key.pem", host.write("/home/me/key.pem", ""));
+        member.link("/data/member/wal", Files.createDirectory(host.machine.path("/log")));
+        refuses("cannot use /home/me/key.pem");
+        assertPrinted("/data/member/wal is a link");
+    }
+
+    @Test
+    void anEtcdThatAWatchdogHasStartedTheOldWayIsNotTakenOver() {
+        host.fault = real -> command -> {
+            if (member.way == Way.STOPPED && command.contains("daemon-reload")) {
+                member.run(Way.OLD);
+            }
+            return real.to(command);
+        };
+        setup.fails(TAKE_OVER, 1, "has started etcd with its old settings");
+        assertEquals(List.of(Way.OLD, 1, false), List.of(member.way, member.stops, member.has(TakenOverUnit.SWITCH)));
     }
 
     @Test

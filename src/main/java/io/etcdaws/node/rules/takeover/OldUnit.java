@@ -1,0 +1,87 @@
+package io.etcdaws.node.rules.takeover;
+
+import io.etcdaws.node.rules.setup.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The operator's unit. Decides whether it can be stopped without harm, replaced, and started again.
+ *
+ * @param properties what systemd shows for {@link #PROPERTIES}
+ */
+public record OldUnit(String name, Map<String, String> properties) {
+    private static final List<String> OTHER_COMMANDS =
+            List.of("ExecCondition", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost");
+    private static final List<String> STOPPED_WITH_IT = List.of("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf");
+    private static final Pattern PROGRAM = Pattern.compile("^\\{ path=(.*?) ;");
+
+    public static final List<String> PROPERTIES = Stream.of(
+                    OTHER_COMMANDS,
+                    STOPPED_WITH_IT,
+                    List.of("ExecStart", "FragmentPath", "DropInPaths", "CanStart", "NeedDaemonReload"))
+            .flatMap(List::stream)
+            .toList();
+
+    /** What cannot be kept, each with its remedy. */
+    public List<String> obstacles() {
+        List<String> found = new ArrayList<>();
+        if (get("NeedDaemonReload").equals("yes")) {
+            found.add("the files of " + name + " have changed since systemd read them. Check them, and reload systemd");
+        }
+        if (get("FragmentPath").startsWith("/run/")) {
+            found.add(
+                    name
+                            + " is a temporary unit, which a stop or a reboot removes. Run etcd with a unit in /etc/systemd/system");
+        }
+        if (get("CanStart").equals("no")) {
+            found.add(
+                    "systemd would not start " + name
+                            + " again, because it is masked, is deleted or has RefuseManualStart=. Undo that, and reload systemd");
+        }
+        for (String command : OTHER_COMMANDS) {
+            if (!get(command).isEmpty()) {
+                found.add(name + " has " + command
+                        + "=, which may change the members or need root. Remove that line, and reload systemd");
+            }
+        }
+        for (String relation : STOPPED_WITH_IT) {
+            if (!get(relation).isEmpty()) {
+                found.add(get(relation) + " would stop with " + name
+                        + ". Use Wants= for that dependency, and reload systemd");
+            }
+        }
+        String own = fileNameOf(TakenOverUnit.SWITCH);
+        Stream.of(get("DropInPaths").split(" "))
+                .filter(file -> file.contains("/" + Units.ETCD + ".d/")
+                        && fileNameOf(file).compareTo(own) > 0)
+                .forEach(file -> found.add(file + " would override the new settings. Give it a name that sorts before "
+                        + own + ", and reload systemd"));
+        return found;
+    }
+
+    /** What is not kept, although only the operator can tell whether etcd needs it. */
+    public List<String> warnings(String etcdProgram) {
+        List<String> found = new ArrayList<>();
+        PROGRAM.matcher(get("ExecStart"))
+                .results()
+                .map(it -> it.group(1))
+                .filter(program -> !fileNameOf(program).equals(fileNameOf(etcdProgram)))
+                .forEach(program -> found.add("etcd will start without " + program
+                        + ". If that command does more than set options, move its other work to a unit of its own"));
+        if (!name.equals(Units.ETCD)) {
+            found.add(Units.ETCD + " takes the place of " + name + ", without its limits and dependencies");
+        }
+        return found;
+    }
+
+    private static String fileNameOf(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    private String get(String property) {
+        return properties.getOrDefault(property, "");
+    }
+}
