@@ -96,11 +96,12 @@ public record TakeOver(SetupRun run, List<String> given) {
             }
             return run.lasting().add("the new unit of etcd");
         });
+        host().say("etcd runs with the new settings; checking the rest of this node");
         run.installAgent();
         return run.attempt(() -> {
             SetupOptions options = storedOptions();
             run.apply(new SetupPlanner(host(), options).plan(false));
-            host().programs().require("sync", "-f", host().path(Layout.UNITS).toString());
+            host().machine().flush(Layout.UNITS);
             NewInstance next = newInstance(options);
             return Report.of(
                     "this member is taken over\n" + String.join("\n", next.lines()), Map.of("newInstance", next));
