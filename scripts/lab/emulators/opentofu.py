@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 
 from moto.core.models import DEFAULT_ACCOUNT_ID as ACCOUNT
 from moto.ec2.models import ec2_backends
+from moto.ec2.utils import parse_user_data
 from moto.s3.models import s3_backends
 from werkzeug import Client, Request, Response
 
@@ -118,6 +119,9 @@ def correct_moto(action: str, request: Request, answer: Response) -> None:
     if action == "CreateLaunchTemplate":  # moto adds the template's own tags to those for its instances
         specifications = ec2.get_launch_template_by_name(request.form["LaunchTemplateName"]).default_version().data["TagSpecifications"]
         specifications[:] = [each for each in specifications if each["ResourceType"] != "launch-template"]
+    elif action == "CreateLaunchTemplateVersion":  # moto can launch only the user data of the first version
+        data = ec2.get_launch_template(request.form["LaunchTemplateId"]).latest_version().data
+        data["UserData"] = parse_user_data(data["UserData"])
     elif action in ("CreateTags", "DeleteTags"):  # moto keeps describing the first tags of a launch template
         for template in ec2.launch_templates.values():
             template.tags = template.get_tags()
