@@ -78,6 +78,7 @@ final class Installer {
                         + String.join(" ", plan.units().enabled()),
                 this::enableUnits));
         changes.add(new ProxySetup(host, options).replacing(plan.proxy()));
+        changes.add(new NodeChange(List.of(), WayBack::flush));
         upgrade.restarting().ifPresent(changes::add);
         options.setting("ETCD_AWS_BOOTSTRAP_RESTORE_FROM")
                 .filter(source -> !source.isBlank() && options.starts() && !options.isProxy())

@@ -54,6 +54,7 @@ final class WayBack implements Closeable {
     private boolean resumed;
     private Veto veto = Optional::empty;
     private boolean givenUp;
+    private boolean flushed;
 
     /** The list gets what cannot be undone. */
     WayBack(Host host, List<String> lasting) throws IOException {
@@ -150,6 +151,7 @@ final class WayBack implements Closeable {
     /** The last one runs first. */
     void add(Reversal reversal) {
         reversals.push(reversal);
+        flushed = false;
     }
 
     /** For services, which need all old files first. These run in their order. */
@@ -166,8 +168,17 @@ final class WayBack implements Closeable {
         veto = next;
     }
 
+    /** Comes before etcd uses the changes, so that a run can still go back if the disk does not take them. */
+    void flush() throws IOException {
+        if (!flushed && resumed && lock.isOpen()) {
+            host.machine().flush(Layout.UNITS, Layout.PROGRAM, Layout.STATE, Layout.DATA);
+            flushed = true;
+        }
+    }
+
     /** From here on, the changes stay. */
     void giveUp() throws IOException {
+        flush();
         givenUp = true;
         close();
     }
@@ -232,6 +243,7 @@ final class WayBack implements Closeable {
 
     private String undo() {
         host.say("undoing the changes of this run");
+        flushed = false;
         List<Path> occupied = new ArrayList<>();
         Set<String> failures = new LinkedHashSet<>();
         for (Reversal reversal :
@@ -256,7 +268,7 @@ final class WayBack implements Closeable {
     public void close() throws IOException {
         try (lock) {
             if (resumed && lock.isOpen()) {
-                host.machine().flush(Layout.UNITS, Layout.PROGRAM, Layout.STATE, Layout.DATA);
+                flush();
                 record.delete();
             }
             spares.forEach(spare -> spare.toFile().delete());
