@@ -185,7 +185,7 @@ class Workspace:
 
     def instances(self) -> dict[str, list[dict[str, Any]]]:
         """The instances of each resource in the state, by its address."""
-        managed = [each for each in self.state()["resources"] if each["mode"] == "managed"]
+        managed = [each for each in self.state()["resources"] if each["mode"] == "managed" and each["instances"]]
         return {f"{each.get('module', '')}.{each['type']}.{each['name']}".lstrip("."): each["instances"] for each in managed}
 
     def resource(self, address: str) -> dict[str, Any]:
