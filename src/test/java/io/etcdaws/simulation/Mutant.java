@@ -208,7 +208,7 @@ public final class Mutant {
             case RELOAD_WAITS_ONLY_FOR_ACTIONS ->
                 then(Kind.STORE_HANGS, 0, 0, 20_000, 15).with(Option.RECORDING).caughtBy("RoundsGoOn");
             case SNAPSHOTS_BECOME_DUE -> with(Option.SNAPSHOTS).caughtBy("BackupCatchesUp");
-            case SOME_NODE_RECORDS -> with(Option.RECORDING).caughtBy("BackupCatchesUp");
+            case SOME_NODE_RECORDS -> with(Option.RECORDING).caughtBy("ServingClusterHasBackup");
             case RIVALS_ARE_SOUGHT_ONLY_AFTER_SAVING -> with(Option.RECORDING).caughtBy("NoJobBreaks");
             case NEEDED_CHANGES_STAY -> with(Option.RECORDING).caughtBy("PruningKeepsTheWayBack");
             case DEFRAGMENTATION_NEEDS_ALL_VOTERS ->
