@@ -452,7 +452,7 @@ final class RegressionSimulationTest {
     @Test
     void aReplayBeginsWithAnEarlierSnapshotOfTheSameRevision() {
         KeptSchedule.of(
-                        -556183751373583691L,
+                        -556183751373583673L,
                         6,
                         Version.V3_4,
                         120_000,
