@@ -21,7 +21,7 @@ public final class PemFixtures {
     private static final Path DIRECTORY = assertDoesNotThrow(() -> generate("""
             openssl ecparam -name prime256v1 -out curve
             openssl req -x509 -newkey ec:curve -noenc -subj '/CN=test CA' -keyout ca.key -out ca.pem
-            openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=rsa -keyout rsa.pkcs8 -out rsa.pem
+            openssl req -x509 -newkey rsa:2048 -noenc -days 31 -subj /CN=rsa -keyout rsa.pkcs8 -out rsa.pem
             openssl rsa -in rsa.pkcs8 -traditional -out rsa.pkcs1
 
             openssl ecparam -in curve -genkey -noout -out server.key
@@ -73,7 +73,7 @@ public final class PemFixtures {
     static final String CLIENT_KEY_SEC1_WITHOUT_CURVE =
             read("curve") + block("EC PRIVATE KEY", read("client.without-curve").strip());
 
-    /** An authority that has signed none of the others. */
+    /** An authority that has signed none of the others. It expires a day after {@link #CA}. */
     public static final String OTHER_CA = RSA_CERTIFICATE;
 
     /** With text before it, as openssl writes it. */
