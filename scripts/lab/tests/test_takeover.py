@@ -85,6 +85,12 @@ class TakeoverTest(unittest.TestCase):
             no_java = "/etc/systemd/system/etcd.service.d/hardening.conf"
             first.write("[Service]\nInaccessiblePaths=/opt\n", no_java)
             first.run("systemctl", "daemon-reload")
+            first.run("touch", "/etc/default/etcd")
+            refusal = take_over(first, code=1)
+            for edited in (no_java, "/etc/default/etcd"):
+                self.assertIn(f"{edited} may have changed since etcd started", refusal)
+            first.run("systemctl", "restart", "etcd")
+            cluster.await_service()
             self.assertIn("The old etcd.service runs with its data", take_over(first, code=1))
             self.assertEqual((before, ""), (relied_on(cluster), first.run("find", "/etc", "-path", "*etcd-aws*", "-type", "f")))
             first.run("rm", no_java)

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ record ForeignEtcd(Host host, long process, String unit) {
 
     private static final Pattern UNIT = Pattern.compile("(?m)/system\\.slice/(?:.*/)?([^/\n]+\\.service)$");
     private static final int SIGTERM = 15;
+
+    /** systemd tells whole seconds, and a script may write a file before it starts etcd. */
+    private static final Duration UNTIL_READ = Duration.ofSeconds(2);
 
     /** Fails unless a unit runs it, because there would be no way back. */
     static ForeignEtcd find(Host host) throws IOException, CommandFailed {
@@ -144,7 +148,14 @@ record ForeignEtcd(Host host, long process, String unit) {
             found.add("etcd runs as the user " + status("Uid")
                     + ", who would lose access to the data. Run it as etcd or root");
         }
-        found.addAll(readUnit().obstacles());
+        OldUnit old = readUnit();
+        List<String> changed = new ArrayList<>();
+        for (String file : old.filesOfStart(program())) {
+            if (mayHaveChanged(file)) {
+                changed.add(file);
+            }
+        }
+        found.addAll(old.obstacles(changed));
         if (hasShellWithTrap()) {
             found.add(
                     "the script of " + unit
@@ -156,6 +167,17 @@ record ForeignEtcd(Host host, long process, String unit) {
                     + ", but there is another unit with that name. Remove it");
         }
         return found;
+    }
+
+    /** Whether a file may differ from the one that etcd has started with. For a deleted file, only its directory shows that. */
+    boolean mayHaveChanged(String file) throws IOException {
+        Path path = Files.exists(host.path(file))
+                ? host.path(file)
+                : host.path(file).resolveSibling("");
+        return Files.exists(path)
+                && Files.getLastModifiedTime(path)
+                        .toInstant()
+                        .isAfter(host.systemd().started(unit).plus(UNTIL_READ));
     }
 
     OldUnit readUnit() throws IOException {

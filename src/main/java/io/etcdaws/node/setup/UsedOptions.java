@@ -8,9 +8,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.Links;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,9 +25,6 @@ import java.util.stream.Stream;
 record UsedOptions(List<EtcdOption> options, List<String> ignored) {
     /** etcd reads this variable before all options, and has no flag for it. */
     private static final String ARCHITECTURE = "unsupported-arch";
-
-    /** systemd tells whole seconds, and a script may write the file before it starts etcd. */
-    private static final Duration UNTIL_READ = Duration.ofSeconds(2);
 
     /** With a configuration file, etcd ignores its flags and variables. */
     static UsedOptions of(ForeignEtcd etcd) throws IOException, CommandFailed {
@@ -63,9 +58,7 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored) {
 
     private static OptionsFile readFile(ForeignEtcd etcd, String file) throws IOException, CommandFailed {
         Host host = etcd.host();
-        if (Files.getLastModifiedTime(host.path(file))
-                .toInstant()
-                .isAfter(host.systemd().started(etcd.unit()).plus(UNTIL_READ))) {
+        if (etcd.mayHaveChanged(file)) {
             throw Host.failure(
                     Wording.unchanged(
                             file + " is newer than the start of etcd, so the settings that etcd uses are unknown"),

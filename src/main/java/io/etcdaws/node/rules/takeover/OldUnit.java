@@ -17,34 +17,61 @@ public record OldUnit(String name, Map<String, String> properties) {
             List.of("ExecCondition", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost");
     private static final List<String> STOPPED_WITH_IT = List.of("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf");
     private static final Pattern PROGRAM = Pattern.compile("^\\{ path=(.*?) ;");
+    private static final String RESTART = "restart etcd while the other members are healthy";
+    private static final String APPLY = "reload systemd, and " + RESTART;
 
     public static final List<String> PROPERTIES = Stream.of(
                     OTHER_COMMANDS,
                     STOPPED_WITH_IT,
-                    List.of("ExecStart", "FragmentPath", "DropInPaths", "CanStart", "NeedDaemonReload"))
+                    List.of(
+                            "ExecStart",
+                            "FragmentPath",
+                            "DropInPaths",
+                            "EnvironmentFiles",
+                            "CanStart",
+                            "NeedDaemonReload"))
             .flatMap(List::stream)
             .toList();
 
-    /** What cannot be kept, each with its remedy. */
-    public List<String> obstacles() {
+    /** The files that decide how the unit starts etcd. They need not exist. */
+    public List<String> filesOfStart(String etcdProgram) {
+        return Stream.of(
+                        Stream.of(get("FragmentPath")),
+                        dropIns(),
+                        get("EnvironmentFiles").lines().map(it -> it.replaceFirst(" \\(ignore_errors=\\w+\\)$", "")),
+                        wrappers(etcdProgram))
+                .flatMap(files -> files)
+                .filter(file -> file.startsWith("/"))
+                .toList();
+    }
+
+    /**
+     * What cannot be kept, each with its remedy.
+     *
+     * @param changedFiles those of {@link #filesOfStart} that may have changed since etcd started. With them, the unit could start etcd
+     *     without its data, and so form a second cluster
+     */
+    public List<String> obstacles(List<String> changedFiles) {
         List<String> found = new ArrayList<>();
         if (get("NeedDaemonReload").equals("yes")) {
-            found.add("the files of " + name + " have changed since systemd read them. Check them, and reload systemd");
+            found.add("the files of " + name + " have changed since systemd read them. Check them, " + APPLY);
         }
+        changedFiles.forEach(file -> found.add(file + " may have changed since etcd started. Check that " + name
+                + " still uses the same data directory, and " + RESTART));
         if (get("FragmentPath").startsWith("/run/")) {
             found.add(
                     name
                             + " is a temporary unit, which a stop or a reboot removes. Run etcd with a unit in /etc/systemd/system");
         }
         if (get("CanStart").equals("no")) {
-            found.add(
-                    "systemd would not start " + name
-                            + " again, because it is masked, is deleted or has RefuseManualStart=. Undo that, and reload systemd");
+            found.add("systemd would not start " + name
+                    + " again, because it is masked, is deleted or has RefuseManualStart=. Undo that, "
+                    + APPLY);
         }
         for (String command : OTHER_COMMANDS) {
             if (!get(command).isEmpty()) {
-                found.add(name + " has " + command
-                        + "=, which may change the members or need root. Remove that line, and reload systemd");
+                found.add(name + " has " + command + "=, which may change the members or need root. Remove that line, "
+                        + APPLY);
             }
         }
         for (String relation : STOPPED_WITH_IT) {
@@ -54,7 +81,7 @@ public record OldUnit(String name, Map<String, String> properties) {
             }
         }
         String own = fileNameOf(TakenOverUnit.SWITCH);
-        Stream.of(get("DropInPaths").split(" "))
+        dropIns()
                 .filter(file -> file.contains("/" + Units.ETCD + ".d/")
                         && fileNameOf(file).compareTo(own) > 0)
                 .forEach(file -> found.add(file + " would override the new settings. Give it a name that sorts before "
@@ -65,16 +92,24 @@ public record OldUnit(String name, Map<String, String> properties) {
     /** What is not kept, although only the operator can tell whether etcd needs it. */
     public List<String> warnings(String etcdProgram) {
         List<String> found = new ArrayList<>();
-        PROGRAM.matcher(get("ExecStart"))
-                .results()
-                .map(it -> it.group(1))
-                .filter(program -> !fileNameOf(program).equals(fileNameOf(etcdProgram)))
+        wrappers(etcdProgram)
                 .forEach(program -> found.add("etcd will start without " + program
                         + ". If that command does more than set options, move its other work to a unit of its own"));
         if (!name.equals(Units.ETCD)) {
             found.add(Units.ETCD + " takes the place of " + name + ", without its limits and dependencies");
         }
         return found;
+    }
+
+    private Stream<String> dropIns() {
+        return Stream.of(get("DropInPaths").split(" "));
+    }
+
+    private Stream<String> wrappers(String etcdProgram) {
+        return PROGRAM.matcher(get("ExecStart"))
+                .results()
+                .map(it -> it.group(1))
+                .filter(program -> !fileNameOf(program).equals(fileNameOf(etcdProgram)));
     }
 
     private static String fileNameOf(String path) {

@@ -71,6 +71,7 @@ final class ForeignMember implements Host.Cluster {
         host.write("/proc/7/cgroup", "0::/system.slice/" + unit + "\n");
         host.write("/proc/7/status", "PPid:\t1\nUid:\t0\t0\n");
         host.prints("findmnt", "ext4 /");
+        host.prints("date", "9999999999");
         hasFlags("");
         host.prints("id --user etcd", "4711");
         host.on(

@@ -187,6 +187,23 @@ class TakeOverTest {
         refuses(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "FragmentPath, /srv/old/etcd.service, /srv/old/etcd.service",
+        "DropInPaths, /none/a.conf /srv/old/b.conf, /srv/old/b.conf",
+        "EnvironmentFiles, /srv/old/my etcd (ignore_errors=yes), /srv/old/my etcd",
+        "'ExecStart ', { path=/srv/old/run ; argv[]=/srv/old/run }, /srv/old/run"
+    })
+    void aUnitThatMayNoLongerStartWithItsDataIsRefused(String property, String value, String file) throws IOException {
+        host.prints("systemctl show -P " + property, value);
+        Path written = host.write(file, "");
+        setup.succeeds(TAKE_OVER + "--dry-run");
+        host.prints("date", "1");
+        refuses(file + " may have changed since etcd started");
+        Files.delete(written);
+        refuses(file + " may have changed since etcd started");
+    }
+
     @Test
     void aUnitWithoutAnInstallSectionStartsAtTheNextBoot() throws IOException {
         member.hasInstallSection = false;
