@@ -11,10 +11,12 @@ import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
 import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.CloudFormation;
 import io.etcdaws.platform.aws.CloudWatchLogs;
 import io.etcdaws.platform.aws.PendingLaunch;
 import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The machine that this process runs on, with its way to AWS. */
 public final class LocalHost implements Host.Cloud, Host.Certificates {
+    private static final List<String> WAY_TO_AWS = List.of("HTTPS_PROXY", "NO_PROXY", "AWS_CA_BUNDLE");
+
     private final Session session;
     private final Machine machine;
     private final Downloads downloads;
@@ -64,7 +68,7 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
         // user.
         environment.remove("JVM_SETTINGS");
         environment.remove("JVM_ARCHIVE");
-        for (String name : List.of("HTTPS_PROXY", "NO_PROXY", "AWS_CA_BUNDLE")) {
+        for (String name : WAY_TO_AWS) {
             options.setting(name).ifPresent(value -> environment.put(name, value));
         }
         return environment;
@@ -72,11 +76,15 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
 
     private AwsClients aws() {
         if (aws == null) {
-            Settings settings = new UnitEnvironment(downloads.environment()).awsSettings();
-            Logging.applyForCommand(settings.log());
-            aws = session.aws(settings);
+            aws = connect(downloads.environment());
         }
         return aws;
+    }
+
+    private AwsClients connect(Map<String, String> environment) {
+        Settings settings = new UnitEnvironment(environment).awsSettings();
+        Logging.applyForCommand(settings.log());
+        return session.aws(settings);
     }
 
     @Override
@@ -123,6 +131,21 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
 
     @Override
     public void abandonLaunch(SetupOptions options, Runnable lastWords) {
+        try {
+            abandonAtHook(options, lastWords);
+        } catch (AwsFailure | ConfigurationException e) {
+            if (WAY_TO_AWS.stream().allMatch(name -> options.setting(name).isEmpty())) {
+                throw e;
+            }
+            // The options' way to AWS may be the wrong setting that has failed the boot. scripts/setup has exported it.
+            Map<String, String> ofUserData = new HashMap<>(session.environment());
+            WAY_TO_AWS.forEach(name -> options.setting(name).ifPresent(value -> ofUserData.remove(name, value)));
+            aws = connect(ofUserData);
+            abandonAtHook(options, lastWords);
+        }
+    }
+
+    private void abandonAtHook(SetupOptions options, Runnable lastWords) {
         String key = "ETCD_AWS_GROUP_LAUNCH_HOOK";
         Optional<String> hook = options.settings().containsKey(key)
                 ? options.setting(key)

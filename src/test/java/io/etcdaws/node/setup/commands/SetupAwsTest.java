@@ -101,6 +101,25 @@ class SetupAwsTest {
     })
     void aFailedBootAbandonsOnlyALaunchThatItsHookWouldAbandon(
             String state, String hook, String atExpiry, boolean abandons) throws IOException {
+        bootsIn(state, hook, atExpiry);
+
+        setup.fails("--set ETCD_AWS_GROUP_LAUNCH_HOOK=own --set ETCD_AWS_CHANGES_RETENTION=72", 2, "RETENTION");
+
+        assertEquals(abandons, hasAbandoned());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AWS_CA_BUNDLE, /missing.pem", "HTTPS_PROXY, socks5://127.0.0.1:1"})
+    void aBootWithAWrongWayToAwsIsAbandonedWithoutThatWay(String name, String value) throws IOException {
+        bootsIn("Pending:Wait", "etcd-aws-launch", "ABANDON");
+        setup.lines.environment.put(name, value);
+
+        setup.fails("--set " + name + "=" + value, 2, "abandoning the launch");
+
+        assertTrue(hasAbandoned());
+    }
+
+    private void bootsIn(String state, String hook, String atExpiry) throws IOException {
         setup.host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
         aws.server.otherwise(request -> ScriptedServer.xml(200, """
         <%1$sResponse><%1$sResult>
@@ -111,11 +130,9 @@ class SetupAwsTest {
                         aws.server.requests().size() < 2 ? "Pending" : state,
                         hook,
                         atExpiry)));
+    }
 
-        setup.fails("--set ETCD_AWS_GROUP_LAUNCH_HOOK=own --set ETCD_AWS_CHANGES_RETENTION=72", 2, "RETENTION");
-
-        assertEquals(
-                abandons,
-                aws.server.requests().stream().anyMatch(it -> it.body().contains("LifecycleActionResult=ABANDON")));
+    private boolean hasAbandoned() {
+        return aws.server.requests().stream().anyMatch(it -> it.body().contains("LifecycleActionResult=ABANDON"));
     }
 }
