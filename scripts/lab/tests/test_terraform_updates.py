@@ -22,9 +22,10 @@ GROUP = "module.etcd.aws_autoscaling_group.members"
 TEMPLATE = "module.etcd.aws_launch_template.members"
 BUCKET = "module.etcd.module.backup.aws_s3_bucket.backup"
 SECRETS = [f"module.etcd.aws_secretsmanager_secret.{name}" for name in ("authority", "client")]
+USERS_OF_OUTPUTS = ("aws_instance.client", "aws_iam_role_policy.client", "terraform_data.reads_secret", "terraform_data.reads_backup")
 WAIT = "ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true"
 ODD_TEXT = "it's $(exit 1) `exit 1` ${HOME} %{ if } \\n ü"
-SCRIPT = f"#!/bin/sh\ncat <<'END'\n{ODD_TEXT}\nEND\nexit $SCRIPT_CODE\n"
+SCRIPT = f"#!/bin/sh\ncat <<'END'\n{ODD_TEXT}\nEND\necho of a vendor >setup\nexit $SCRIPT_CODE\n"
 COMPANY = """provider "aws" {
   default_tags {
     tags = { CostCenter = "42", Project = "overridden" }
@@ -35,6 +36,8 @@ resource "aws_launch_template" "application" {
   depends_on = [module.etcd]
   lifecycle { create_before_destroy = true }
 }
+resource "terraform_data" "reads_secret" { input = module.etcd.client_secret_arn }
+resource "terraform_data" "reads_backup" { input = module.etcd.backup_url }
 resource "aws_security_group" "company" { vpc_id = aws_vpc.main.id }
 resource "aws_iam_policy" "company" {
   policy = jsonencode({ Version = "2012-10-17", Statement = [{ Effect = "Allow", Action = "*", Resource = "*" }] })
@@ -105,6 +108,7 @@ class UpdatesTest(DirectoryTest):
         self.assertCountEqual(groups, resource(TEMPLATE)["network_interfaces"][0]["security_groups"])
         for user_data in (self.user_data(), resource("aws_instance.client")["user_data"]):
             self.assertRegex(self.node.boot(user_data), f"(?m)^{re.escape(ODD_TEXT)}\n^setup --role")
+        self.assertEqual([self.node.root / "opt/boot-script/setup"], [it for it in self.node.root.glob("opt/*/setup") if "of a vendor" in it.read_text()])
 
     def assert_default_tags(self) -> None:
         tags = {"CostCenter": "42", "Project": "etcd", "Name": "etcd", "etcd-aws:cluster": "etcd"}
@@ -119,7 +123,7 @@ class UpdatesTest(DirectoryTest):
         for options in (
             "-var name=other",
             "-var name=other -var deletion_protection=false",
-            "-var name=other -target=aws_instance.client",
+            *(f"-var name=other -target={address}" for address in USERS_OF_OUTPUTS),
             *(f"-replace={address}" for address in ("aws_vpc.main", BUCKET, *SECRETS)),
         ):
             self.assert_refused(f"-refresh=false {options}")
@@ -136,7 +140,7 @@ class UpdatesTest(DirectoryTest):
     def go_back_after_failed_update(self) -> None:
         self.aws.refresh_status, self.aws.launching = "InProgress", {INSTANCE}
         self.node.boot(self.user_data(), code=3, SCRIPT_CODE="3")
-        self.assertIn("setup failed: cannot run boot_script", self.node.console.read_text())
+        self.assertIn("setup failed: cannot run boot_script: it has exited with 3", self.node.console.read_text())
         self.assertEqual(set(), self.aws.launching)
         write(self.example.directory / "agent.sh", "#!/bin/sh\n")
         self.aws.refreshes.clear()

@@ -1,9 +1,10 @@
+# An output that depends on the baseline makes a plan refuse a replacement, even if the plan targets only a resource that uses the output.
+# Those of the security groups and the role do not, because a caller may need them for the module's own inputs.
+
 output "group_name" {
   description = "The auto scaling group of the members, for `scripts/endpoints --group` and `etcd-aws setup --role proxy --group`."
   value       = aws_autoscaling_group.members.name
-
-  # A plan that targets only a client must refuse a replacement, too.
-  depends_on = [terraform_data.baseline]
+  depends_on  = [terraform_data.baseline]
 }
 
 output "client_security_group_id" {
@@ -19,11 +20,13 @@ output "peer_security_group_id" {
 output "client_secret_arn" {
   description = "The secret that contains the client certificate."
   value       = aws_secretsmanager_secret.client.arn
+  depends_on  = [terraform_data.baseline]
 }
 
 output "proxy_policy" {
   description = "The IAM policy of a proxy, as JSON."
   value       = local.policies.proxy
+  depends_on  = [terraform_data.baseline]
 }
 
 output "proxy_user_data" {
@@ -47,6 +50,7 @@ output "node_role_name" {
 output "backup_url" {
   description = "The cluster's backup, for `restore_from` of another cluster and for `etcd-aws snapshot list --from`."
   value       = "s3://${module.backup.bucket}/${var.name}"
+  depends_on  = [terraform_data.baseline]
 }
 
 output "log_group_name" {

@@ -131,7 +131,7 @@ variable "image_id" {
 }
 
 variable "data_volume" {
-  description = "The gp3 volume for /var/lib/etcd. Its size should be at least four times the database's quota. With keep, it remains after its instance, and costs money until you delete it."
+  description = "The gp3 volume for /var/lib/etcd. Its size should be at least four times the database's quota. With keep, it remains after its instance, also after a failed launch, and costs money until you delete it."
   type        = object({ size_gib = optional(number, 20), iops = optional(number, 3000), keep = optional(bool, false) })
   default     = {}
   nullable    = false
