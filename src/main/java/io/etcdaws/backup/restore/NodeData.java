@@ -10,7 +10,6 @@ import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -185,9 +184,8 @@ final class NodeData {
     List<Finding> verdictsIn(StoredGroup backup) throws IOException {
         List<Finding> verdicts = new ArrayList<>();
         for (Instance other : seen.otherInstances().toList()) {
-            if (seen.etcdOn(other).orElse(null) instanceof PeerState.Serving member
-                    && new DifferenceMark(backup, new DataDirectory.Identity(member.self(), member.cluster()))
-                            .exists()) {
+            Optional<DataDirectory.Identity> member = Candidate.identityOn(other, seen);
+            if (member.isPresent() && new DifferenceMark(backup, member.get()).exists()) {
                 verdicts.add(new Finding.Differs(other.id().value()));
             }
         }

@@ -622,6 +622,30 @@ final class RegressionSimulationTest {
                         "the program ends: the data on this node was copied");
     }
 
+    @Test
+    void survivorsWithWrongDataDoNotAdviseEachOthersDataAfterAReboot() {
+        KeptSchedule.of(
+                        2776357621744233412L,
+                        4,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.DRAINING,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(32_255, Kind.DIVERGE_AND_DAMAGE, 3, 1)
+                .at(39_696, Kind.SHUT_DOWN, 3, 3)
+                .at(46_543, Kind.SCALE_TO_ONE, 3, 22)
+                .at(60_044, Kind.LOSE_MAJORITY, 0, 19)
+                .assertReaches(
+                        "has @differs/",
+                        "has @differs/",
+                        "has @differs/",
+                        "LOSE_MAJORITY",
+                        "own data .* is suspect.*latest --revision",
+                        "the restore on .* is done");
+    }
+
     private static long count(String pattern, List<String> lines) {
         return lines.stream().filter(Pattern.compile(pattern).asPredicate()).count();
     }

@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -99,6 +100,21 @@ public record Candidate(
                         .map(KnownMember::of)
                         .toList(),
                 own);
+    }
+
+    /** Whose data the etcd on an instance has. An etcd without a quorum since its start only shows its member list. */
+    public static Optional<DataDirectory.Identity> identityOn(Instance instance, Observation seen) {
+        PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
+        if (etcd instanceof PeerState.Serving serving) {
+            return Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()));
+        }
+        return etcd instanceof PeerState.HoldsData waiting
+                ? waiting.members().stream()
+                        .filter(it ->
+                                !it.peerUrls().isEmpty() && KnownMember.of(it).isOn(instance))
+                        .findFirst()
+                        .map(it -> new DataDirectory.Identity(it.id(), waiting.cluster()))
+                : Optional.empty();
     }
 
     /** This node's data as its file shows it, because etcd is stopped or does not answer. */
