@@ -24,6 +24,10 @@ public final class WrongValue {
                 .until(() -> {
                     Spoiling.replace(Spoiling.database(node), RIGHT, WRONG);
                     Processes.Result read = get(node);
+                    if (read.stdout().strip().equals(RIGHT)) {
+                        // An idle etcd can keep serving the value from memory.
+                        node.etcdctl("put", "after-" + KEY, "");
+                    }
                     // With its own check, etcd may find the value first.
                     return read.stdout().strip().equals(WRONG) || read.stderr().contains("corrupt cluster");
                 });
