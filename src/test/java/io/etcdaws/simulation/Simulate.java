@@ -82,7 +82,7 @@ public final class Simulate {
                     .forEach(step -> System.out.printf(Locale.ROOT, "  at %.1f s %s%n", step.at() / 1000.0, step));
             Simulation.explain(shortest, actors, System.out::println);
             if (violation.isPresent()) {
-                System.out.println("to keep this schedule in RegressionSimulationTest:");
+                System.out.println("to keep this schedule in a test:");
                 System.out.println(shortest.asSource());
             }
             return violation.isPresent();

@@ -81,6 +81,11 @@ public record KeptSchedule(Plan plan) {
         return all;
     }
 
+    /** The number of lines of a transcript in which the regular expression is found. */
+    static long count(String pattern, List<String> lines) {
+        return lines.stream().filter(Pattern.compile(pattern).asPredicate()).count();
+    }
+
     private static List<String> listOf(String first, String... later) {
         return Stream.concat(Stream.of(first), Stream.of(later)).toList();
     }

@@ -1,0 +1,168 @@
+package io.etcdaws.simulation.kept;
+
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.QuietLog;
+import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The schedules that are kept for fixed bugs of membership and shutdowns. See "When a seed fails" in docs/maintainers/simulator.md. */
+@ExtendWith(QuietLog.class)
+final class MembershipRegressionSimulationTest {
+    @Test
+    void aNodeRemembersAfterAReloadThatItHasSeenACluster() {
+        KeptSchedule.of(1, 2, Version.V3_5, 80_000)
+                .at(5_000, Kind.TAG_REFUSED, 0, 150)
+                .at(30_000, Kind.LOSE_DISK, 1, 1)
+                .at(50_000, Kind.TERMINATE, 0, 1)
+                .at(50_001, Kind.SCALE_IN, 0, 1)
+                .at(52_000, Kind.RELOAD, 0, 1)
+                .assertReaches("RELOAD", "i-00000002 +saw .* decided to wait for a member of cluster");
+    }
+
+    @Test
+    void aFounderThatLostItsDataDoesNotElectAMemberThatMissedItsStart() {
+        KeptSchedule.of(916231858166585487L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
+                .at(11_666, Kind.PAUSE, 2, 11)
+                .at(18_282, Kind.STOP, 0, 30)
+                .at(35_575, Kind.GIVE_UP, 0, 24)
+                .assertReaches(
+                        "its etcd leads",
+                        "i-00000001 +ends: STOPPED",
+                        "i-00000003 +its etcd serves",
+                        "GIVE_UP",
+                        "i-00000001 +etcd starts as",
+                        "i-00000003 +saw .* decided to wait for the cluster to regain quorum");
+    }
+
+    @Test
+    void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
+        KeptSchedule.of(5480132761104921085L, 5, Version.V3_5_OLD, 65_000, Option.JOIN_AS_VOTER, Option.DNS_NAMES)
+                .at(1_307, Kind.SHUT_DOWN, 2, 30)
+                .assertReaches("etcd would ask .* for the members, but the etcd there belongs to another cluster");
+    }
+
+    @Test
+    void theOnlyNodeKeepsItsDataIfItIsTerminatedWithAFullDisk() {
+        KeptSchedule.of(1, 1, Version.V3_5, 180_000, Option.HOOKS)
+                .at(30_000, Kind.FULL_DISK, 0, 150)
+                .at(31_000, Kind.RETIRE, 0, 1)
+                .assertReaches(
+                        "the file cannot be written",
+                        "decided to extend the terminate hook and wait for more healthy voters",
+                        "sends: promote i-00000002",
+                        "i-00000001 +ends: SHUTTING_DOWN");
+    }
+
+    @Test
+    void theOnlyNodeExtendsItsHookWhileItsRoundsFail() {
+        KeptSchedule.of(1, 1, Version.V3_5, 180_000, Option.HOOKS)
+                .at(30_000, Kind.READDRESS, 0, 1)
+                .at(30_001, Kind.FULL_DISK, 0, 150)
+                .at(30_002, Kind.RETIRE, 0, 1)
+                .assertReaches(
+                        "RETIRE",
+                        "cannot write the peers file",
+                        "all faults stop",
+                        "saw .*i-00000001 Terminating:Wait");
+    }
+
+    @Test
+    void theOnlyNodeSavesAllWritesIfItIsInterruptedDuringAShutdown() {
+        KeptSchedule.of(1, 1, Version.V3_5, 60_000, Option.HOOKS, Option.SNAPSHOTS)
+                .at(30_000, Kind.STORE_REFUSES, 0, 5)
+                .at(31_000, Kind.SHUT_DOWN, 0, 27)
+                .at(31_001, Kind.INTERRUPT, 0, 1)
+                .assertReaches(
+                        "SHUT_DOWN",
+                        "INTERRUPT",
+                        "saved the last snapshot",
+                        "ends etcd",
+                        "i-00000001 +ends: SHUTTING_DOWN");
+    }
+
+    @Test
+    void aNodeThatRebootsInTheShutdownOfAnUntaggedClusterSavesALastSnapshot() {
+        KeptSchedule.of(2, 1, Version.V3_5, 180_000, Option.HOOKS, Option.SNAPSHOTS)
+                .at(5_000, Kind.TAG_REFUSED, 0, 150)
+                .at(60_000, Kind.SHUT_DOWN, 0, 100)
+                .at(60_001, Kind.READDRESS, 0, 1)
+                .assertReaches(
+                        "TAG_REFUSED", "READDRESS", "its last snapshot is not saved yet", "saved the last snapshot");
+    }
+
+    @Test
+    void aShutdownIntoTheWarmPoolStopsEtcd() {
+        KeptSchedule.of(
+                        -3345910788356251729L,
+                        4,
+                        Version.V3_5,
+                        120_000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(16_972, Kind.CRASH_AT_STORE, 1, 20)
+                .at(43_372, Kind.SHUT_DOWN, 2, 28)
+                .assertReaches(
+                        "SHUT_DOWN",
+                        "i-00000001 +ends etcd",
+                        "i-00000001 +the last snapshot has all writes",
+                        "i-00000001 +ends: STOPPED");
+    }
+
+    @Test
+    void aShutdownWaitsForTheGroupsDataWhileOnlyASecondClusterServes() {
+        KeptSchedule.of(
+                        -568793350353851987L,
+                        3,
+                        Version.V3_5_OLD,
+                        120_000,
+                        Option.HOOKS,
+                        Option.DRAINING,
+                        Option.WEIGHTS,
+                        Option.RECORDING)
+                .at(21_806, Kind.RESTORE_BY_HAND, 0, 40)
+                .at(43_426, Kind.SHUT_DOWN, 2, 22)
+                .at(54_426, Kind.ROLL_BACK_NEEDED_DISK, 2, 29)
+                .assertReaches(
+                        "RESTORE_BY_HAND",
+                        "is rolled back",
+                        "i-00000001 +its etcd leads",
+                        "i-00000002 +saw .* decided to wait for etcd to provide a last snapshot");
+    }
+
+    @Test
+    void aCopyOfWrongValuesGetsNoVoteWhileTheRightVotersDrain() {
+        KeptSchedule.of(1, 5, Version.V3_5, 120_000, Option.HOOKS, Option.DRAINING)
+                .at(40_000, Kind.DIVERGE_AND_DAMAGE, 0, 20)
+                .at(41_000, Kind.RETIRE, 2, 1)
+                .at(41_000, Kind.RETIRE, 3, 1)
+                .at(41_000, Kind.RETIRE, 4, 1)
+                .assertReaches(
+                        "Terminating[^:].*Terminating[^:].*Terminating[^:].*to have the same data as a majority");
+    }
+
+    @Test
+    void aCopyOfWrongValuesIsRebuiltWhileTheHookHoldsTheRightVoters() {
+        KeptSchedule.of(
+                        -3362565241343645362L,
+                        5,
+                        Version.V3_5,
+                        120_000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.WEIGHTS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(5_261, Kind.REFRESH, 4, 39)
+                .at(34_680, Kind.DIVERGE_AND_DAMAGE, 3, 20)
+                .at(51_408, Kind.LOSE_DISK, 4, 32)
+                .at(65_340, Kind.SLOW_DISK, 2, 29)
+                .at(89_485, Kind.FRAGMENT, 4, 36)
+                .assertReaches(
+                        "Terminating:Wait.*Terminating:Wait.*to have the same data as a majority",
+                        "sets the old data aside");
+    }
+}
