@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The machine that this process runs on, with its way to AWS. */
 public final class LocalHost implements Host.Cloud, Host.Certificates {
-    private static final List<String> WAY_TO_AWS = List.of("HTTPS_PROXY", "NO_PROXY", "AWS_CA_BUNDLE");
+    private static final List<String> NETWORK_SETTINGS = List.of("HTTPS_PROXY", "NO_PROXY", "AWS_CA_BUNDLE");
 
     private final Session session;
     private final Machine machine;
@@ -68,7 +68,7 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
         // user.
         environment.remove("JVM_SETTINGS");
         environment.remove("JVM_ARCHIVE");
-        for (String name : WAY_TO_AWS) {
+        for (String name : NETWORK_SETTINGS) {
             options.setting(name).ifPresent(value -> environment.put(name, value));
         }
         return environment;
@@ -134,12 +134,12 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
         try {
             abandonAtHook(options, lastWords);
         } catch (AwsFailure | ConfigurationException e) {
-            if (WAY_TO_AWS.stream().allMatch(name -> options.setting(name).isEmpty())) {
+            if (NETWORK_SETTINGS.stream().allMatch(name -> options.setting(name).isEmpty())) {
                 throw e;
             }
             // The options' way to AWS may be the wrong setting that has failed the boot. scripts/setup has exported it.
             Map<String, String> ofUserData = new HashMap<>(session.environment());
-            WAY_TO_AWS.forEach(name -> options.setting(name).ifPresent(value -> ofUserData.remove(name, value)));
+            NETWORK_SETTINGS.forEach(name -> options.setting(name).ifPresent(value -> ofUserData.remove(name, value)));
             aws = connect(ofUserData);
             abandonAtHook(options, lastWords);
         }
