@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Placements;
 import io.etcdaws.model.aws.InstanceId;
@@ -24,6 +25,7 @@ import java.util.Set;
  * @param groupScans how many times in a row they were read unchanged
  * @param sightings what EC2 says about the instance of each member
  * @param clusterSeen the first cluster with data that was seen in the group
+ * @param restoreSeen the cluster that is being restored, by the last answer that had a tag
  */
 record GroupHistory(
         List<Listed> listed,
@@ -33,6 +35,7 @@ record GroupHistory(
         Map<MemberId, Sighting> sightings,
         Placements placements,
         Optional<ClusterId> clusterSeen,
+        Optional<ClusterId> restoreSeen,
         PendingChanges pending) {
     record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
 
@@ -49,6 +52,7 @@ record GroupHistory(
                 0,
                 Map.of(),
                 Placements.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 PendingChanges.blank());
     }
@@ -69,6 +73,7 @@ record GroupHistory(
                 sightings,
                 placements,
                 clusterSeen,
+                restoreSeen,
                 pending);
     }
 
@@ -77,14 +82,16 @@ record GroupHistory(
      * booting.
      */
     GroupHistory notQuiet() {
-        return new GroupHistory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
+        return new GroupHistory(
+                listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, restoreSeen, pending);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
     GroupHistory withoutProofs(Set<MemberId> members) {
         Map<MemberId, Sighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
+        return new GroupHistory(
+                listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, restoreSeen, pending);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
@@ -93,12 +100,26 @@ record GroupHistory(
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
+        return new GroupHistory(
+                listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, restoreSeen, pending);
     }
 
     GroupHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
+        return new GroupHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, restoreSeen, pending);
+    }
+
+    GroupHistory withTag(ClusterTag tag) {
+        Optional<ClusterId> restored =
+                tag.restore().filter(any -> tag.hasId()).map(any -> ClusterId.parseHex(tag.cluster()));
+        return new GroupHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, restored, pending);
+    }
+
+    /** An old answer of AWS may lack the tag of a restore, which this node may have confirmed already. */
+    Optional<ClusterId> clusterSeenIn(Group group) {
+        return clusterSeen.or(() -> restoreSeen.filter(any -> group.clusterTag().isEmpty()));
     }
 
     /** Begins with the placements that an earlier process has stored, unless this one knows some. */
@@ -107,11 +128,12 @@ record GroupHistory(
     }
 
     GroupHistory with(Placements known) {
-        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
+        return new GroupHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, restoreSeen, pending);
     }
 
     GroupHistory with(PendingChanges known) {
         return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, restoreSeen, known);
     }
 }

@@ -46,6 +46,7 @@ import java.util.Optional;
  *
  * <p>Limit: a node without data cannot start while AWS does not answer. A second cluster can form if the group more than doubles
  * between the first {@code --once} and the start of etcd. {@code --force-empty-cluster} does not look for members outside the group.
+ * A process that only gets old answers of AWS can form a cluster during a restore, which then waits until that etcd has stopped.
  */
 public record Forming(Observation observation, Policy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
@@ -140,8 +141,8 @@ public record Forming(Observation observation, Policy policy) {
                         && !tag.filter(it -> it.replaces(id)).isPresent())
                 .map(id -> awaitMember(
                         id.toString(),
-                        "etcd-aws has seen members of cluster " + id
-                                + " since it started. If they were started by mistake, restart etcd-aws")));
+                        "etcd-aws has seen cluster " + id
+                                + " in this group since it started. If that cluster was a mistake, restart etcd-aws")));
     }
 
     /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */

@@ -363,4 +363,23 @@ final class RestoreRegressionSimulationTest {
                         "own data .* is suspect.*latest --revision",
                         "the restore on .* is done");
     }
+
+    @Test
+    void aNodeThatHasConfirmedARestoreFormsNoClusterFromAnOldAnswerWithoutTheTag() {
+        KeptSchedule.of(
+                        -2511886385937295L,
+                        3,
+                        Version.V3_5_OLD,
+                        120_000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(2_297, Kind.AWS_LAGS, 1, 21)
+                .at(3_336, Kind.RESTORE, 1, 39)
+                .assertReaches(
+                        "i-00000001 +saw .* fenced i-00000001",
+                        "i-00000001 +saw .* decided to wait for a member of cluster",
+                        "serves the restored data");
+    }
 }
