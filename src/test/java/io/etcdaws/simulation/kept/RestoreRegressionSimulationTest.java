@@ -382,4 +382,27 @@ final class RestoreRegressionSimulationTest {
                         "i-00000001 +saw .* decided to wait for a member of cluster",
                         "serves the restored data");
     }
+
+    @Test
+    void theAdviceTakesTheBackupIfTheNodesVolumeIsRolledBackBeforeItRuns() {
+        KeptSchedule.of(
+                        -3447950150991294699L,
+                        3,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.EC2_FORGETS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RARE_SNAPSHOTS)
+                .at(32_070, Kind.LOG_WRITE_HANGS, 0, 5)
+                .at(44_714, Kind.ROLL_BACK_DISK, 0, 13)
+                .at(51_780, Kind.HANG_MAJORITY, 0, 12)
+                .at(55_287, Kind.TERMINATE, 2, 38)
+                .assertReaches(
+                        "At present, that is this node's own data",
+                        "the disk of i-00000001 .* is rolled back",
+                        "Data to restore: .* and the changes after it",
+                        "serves the restored data");
+    }
 }

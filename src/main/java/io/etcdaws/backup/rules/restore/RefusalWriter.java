@@ -76,11 +76,14 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
         return ranking.intent().terms().again(ranking.inventory().group());
     }
 
-    /** Whether an accepted loss gives this data now, and better data once the store works. With {@code --replace}, it could go back in time. */
+    /**
+     * Whether an accepted loss gives this data now, and other data may be better later: the store may work again, or the node may lose writes.
+     * With {@code --replace}, the command could go back in time.
+     */
     private boolean isBestThatCanBeRead(Candidate data) {
         if (!(ranking.intent() instanceof Intent.Latest)
                 || (again().isLatest() && again().replace())
-                || !ranking.inventory().hasStoreFault()) {
+                || !(ranking.inventory().hasStoreFault() || data.isOnNode())) {
             return false;
         }
         Terms accepting = Terms.unattended(again().acceptingLoss(true));
