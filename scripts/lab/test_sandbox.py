@@ -28,7 +28,7 @@ def create_group(scaling: Any, ec2: Any) -> None:
 
 
 def answers(scaling: Any, ec2: Any, address_filter: str) -> dict[str, Any]:
-    """The responses by request, with placeholders for generated ids and addresses."""
+    """The responses by request, with placeholders for generated ids, addresses and times."""
     instance = ec2.describe_instances()["Reservations"][0]["Instances"][0]
     ids = [instance["InstanceId"], "i-0000000f"]
     found = {
@@ -43,8 +43,8 @@ def answers(scaling: Any, ec2: Any, address_filter: str) -> dict[str, Any]:
         "by unknown address": ec2.describe_instances(Filters=[{"Name": address_filter, "Values": ["127.9.9.9"]}]),
     }
     text = json.dumps(found, default=str)
-    for key in ("InstanceId", "PrivateIpAddress", "VpcId"):
-        text = text.replace(instance[key], key)
+    for key in ("InstanceId", "PrivateIpAddress", "VpcId", "LaunchTime"):
+        text = text.replace(str(instance[key]), key)
     return json.loads(text)
 
 
