@@ -178,15 +178,20 @@ final class ModelRegressionSimulationTest {
     }
 
     @Test
-    void dataThatIsSetAsideJustAfterACancelledRestoreIsExcused() {
-        KeptSchedule.of(-7584910331476413932L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
+    void aStartThatWasDecidedJustBeforeTheTagOfARestoreIsExcused() {
+        KeptSchedule.of(-7584910331476413908L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
                 .at(8_150, Kind.RESTORE, 0, 19)
                 .at(23_554, Kind.OPERATOR_HOST, 1, 38)
                 .at(26_951, Kind.SPOIL_DURING_REPLACEMENT, 2, 18)
                 .at(48_424, Kind.HANG_MAJORITY, 0, 33)
                 .at(53_766, Kind.OPERATOR_REMOVES, 1, 25)
                 .at(55_084, Kind.SPOIL_DURING_REPLACEMENT, 1, 30)
-                .assertReaches("EXCUSED RECENT_CHANGE");
+                .assertReaches(
+                        "the restore on .* is refused",
+                        "has set the tag, which names a restore",
+                        "the program ends: the peers file does not need to change",
+                        "EXCUSED RECENT_CHANGE",
+                        "etcd does not start");
     }
 
     @Test
