@@ -53,16 +53,17 @@ final class RestoreRegressionSimulationTest {
                 .at(50_000, Kind.FREEZE_ETCD, 0, 140)
                 .at(50_001, Kind.HANG_MAJORITY, 0, 140)
                 .assertReaches(
-                        "restores a snapshot on .*/member/snap/db --accept-data-loss",
+                        "restores a snapshot on .* --accept-data-loss",
+                        "Data to restore: this node's own data",
                         "the hung members recover before the tag",
                         "has set the tag, which names a restore",
                         "Its cluster may have accepted writes since then");
     }
 
     @Test
-    void aRestoreOfNamedDataKeepsAWriteFromJustBeforeItStopsEtcd() {
+    void aRestoreOfOwnDataKeepsAWriteFromJustBeforeItStopsEtcd() {
         KeptSchedule.of(
-                        2775970929852823568L,
+                        2775970929852823584L,
                         3,
                         Version.V3_5,
                         120_000,
@@ -76,7 +77,7 @@ final class RestoreRegressionSimulationTest {
                 .at(47_286, Kind.CRASH_AT_STORE, 2, 18)
                 .at(50_878, Kind.HANG_MAJORITY, 2, 38)
                 .assertReaches(
-                        "restores a snapshot on .*: i-[0-9]+$",
+                        "Data to restore: this node's own data",
                         "The data is restored as cluster",
                         "Its cluster may have accepted writes since then");
     }
