@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.peersfile.ConfirmationFile;
 import io.etcdaws.membership.peersfile.EntryFile;
 import io.etcdaws.membership.peersfile.LastStart;
 import io.etcdaws.membership.peersfile.RebuildHistory;
@@ -90,7 +91,8 @@ public final class Examiner {
                 stopped.flatMap(StoppedData::rolledBackFrom),
                 latest,
                 new StartLock(peersFile).startedSinceBoot(now),
-                entries.member());
+                entries.member(),
+                new ConfirmationFile(peersFile).isRecent(now));
     }
 
     /** Makes a trial if etcd has just failed with this data. That may take minutes. */

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.peersfile.ConfirmationFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PlacementFile;
 import io.etcdaws.membership.peersfile.RebuildHistory;
@@ -197,6 +198,15 @@ final class MachineFiles implements LocalFiles {
             placements.write(known);
         } catch (IOException e) {
             log.warn("cannot store the instances of the members beside the peers file: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void recordConfirmation() {
+        try {
+            new ConfirmationFile(peersFileSettings.path()).write(Instant.now());
+        } catch (IOException e) {
+            log.warn("cannot note beside the peers file that this node confirms the restore: {}", e.getMessage());
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param trial the latest, if etcd has failed with this data
  * @param startedByOnce whether one-shot mode has let etcd start since the last boot
  * @param lastMember the member that has last run on this node, by a note outside its data
+ * @param confirmedRestore whether this node has confirmed a restore within {@link #CONFIRMATION_COUNTS_FOR}
  */
 public record Examination(
         Optional<Flaw> flaw,
@@ -27,8 +28,12 @@ public record Examination(
         Optional<StoppedData.Noted> rolledBackFrom,
         Optional<Trial> trial,
         boolean startedByOnce,
-        Optional<Identity> lastMember) {
+        Optional<Identity> lastMember,
+        boolean confirmedRestore) {
     public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
+
+    /** Longer than an answer of AWS is taken to lag. */
+    public static final Duration CONFIRMATION_COUNTS_FOR = Duration.ofMinutes(5);
 
     /** Nothing was examined. */
     public static final Examination NONE = new Examination(
@@ -40,7 +45,8 @@ public record Examination(
             Optional.empty(),
             Optional.empty(),
             false,
-            Optional.empty());
+            Optional.empty(),
+            false);
 
     /** What is wrong with the data of a member. The evidence says what was found. */
     public record Flaw(Kind kind, Identity of, List<String> evidence) {
@@ -92,6 +98,7 @@ public record Examination(
                 rolledBackFrom,
                 trial,
                 startedByOnce,
-                lastMember);
+                lastMember,
+                confirmedRestore);
     }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * The part of an {@link Observation} that is about this process: what it has done, what it was told, and since when it waits.
  *
  * @param settled whether this process has put the peers file in place
- * @param clusterSeen the first cluster whose members this process has seen in the group; or else that of a restore whose tag has vanished
+ * @param clusterSeen the first cluster whose members this process has seen in the group
  * @param notice the termination notice of this instance
  * @param noticedAt when the notice appeared
  * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2

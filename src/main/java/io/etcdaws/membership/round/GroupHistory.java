@@ -1,6 +1,5 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Placements;
 import io.etcdaws.model.aws.InstanceId;
@@ -25,7 +24,6 @@ import java.util.Set;
  * @param groupScans how many times in a row they were read unchanged
  * @param sightings what EC2 says about the instance of each member
  * @param clusterSeen the first cluster with data that was seen in the group
- * @param restoreSeen the cluster that is being restored, by the last answer that had a tag
  */
 record GroupHistory(
         List<Listed> listed,
@@ -35,7 +33,6 @@ record GroupHistory(
         Map<MemberId, Sighting> sightings,
         Placements placements,
         Optional<ClusterId> clusterSeen,
-        Optional<ClusterId> restoreSeen,
         PendingChanges pending) {
     record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
 
@@ -52,7 +49,6 @@ record GroupHistory(
                 0,
                 Map.of(),
                 Placements.NONE,
-                Optional.empty(),
                 Optional.empty(),
                 PendingChanges.blank());
     }
@@ -73,7 +69,6 @@ record GroupHistory(
                 sightings,
                 placements,
                 clusterSeen,
-                restoreSeen,
                 pending);
     }
 
@@ -82,16 +77,14 @@ record GroupHistory(
      * booting.
      */
     GroupHistory notQuiet() {
-        return new GroupHistory(
-                listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, restoreSeen, pending);
+        return new GroupHistory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
     GroupHistory withoutProofs(Set<MemberId> members) {
         Map<MemberId, Sighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, restoreSeen, pending);
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
@@ -100,26 +93,12 @@ record GroupHistory(
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, restoreSeen, pending);
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
     }
 
     GroupHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, restoreSeen, pending);
-    }
-
-    GroupHistory withTag(ClusterTag tag) {
-        Optional<ClusterId> restored =
-                tag.restore().filter(any -> tag.hasId()).map(any -> ClusterId.parseHex(tag.cluster()));
-        return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, restored, pending);
-    }
-
-    /** An old answer of AWS may lack the tag of a restore, which this node may have confirmed already. */
-    Optional<ClusterId> clusterSeenIn(Group group) {
-        return clusterSeen.or(() -> restoreSeen.filter(any -> group.clusterTag().isEmpty()));
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
     }
 
     /** Begins with the placements that an earlier process has stored, unless this one knows some. */
@@ -128,12 +107,11 @@ record GroupHistory(
     }
 
     GroupHistory with(Placements known) {
-        return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, restoreSeen, pending);
+        return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
     }
 
     GroupHistory with(PendingChanges known) {
         return new GroupHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, restoreSeen, known);
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
     }
 }

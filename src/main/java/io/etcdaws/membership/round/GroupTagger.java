@@ -9,6 +9,7 @@ import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -29,6 +30,8 @@ record GroupTagger(
 
     record Tag(WriteTag decision, Observation seen, ActorRef<Outcome> replyTo) implements Command {}
 
+    private record Noted(Tag request) implements Command {}
+
     private record Tagged(Tag request, String done) implements Command {}
 
     private record NotTagged(Tag request, Throwable failure) implements Command {}
@@ -45,6 +48,7 @@ record GroupTagger(
     private Behavior<Command> tagging(TagFailures failures) {
         return Behaviors.receive(Command.class)
                 .onMessage(Tag.class, this::onTag)
+                .onMessage(Noted.class, noted -> write(noted.request()))
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(
                         NotTagged.class,
@@ -54,6 +58,17 @@ record GroupTagger(
 
     private Behavior<Command> onTag(Tag request) {
         timeLimit.tell(new TimeLimit.Doing("tagging the group"));
+        if (!request.decision().confirmsRestoreFor(request.seen().self().id())) {
+            return write(request);
+        }
+        // The note comes first: the tag may be written even if its call fails, or this process is killed.
+        context.pipeToSelf(
+                ports.onDisk(Executors.callable(ports.files()::recordConfirmation)),
+                (done, failure) -> new Noted(request));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> write(Tag request) {
         Observation seen = request.seen();
         context.pipeToSelf(
                 group.record(

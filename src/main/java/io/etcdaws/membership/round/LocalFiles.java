@@ -152,6 +152,9 @@ public interface LocalFiles {
     /** Stores the placements for later processes. A failure is only logged. */
     void store(Placements placements);
 
+    /** Notes that this node confirms a restore now. A failure is only logged, because a full disk must not hold up a restore. */
+    void recordConfirmation();
+
     void allowStart();
 
     /**

@@ -131,8 +131,8 @@ record ObservationDraft(
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
         reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
-        GroupHistory tagged = group.clusterTag().map(history::withTag).orElse(history);
-        GroupHistory learned = tagged.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
+        GroupHistory learned =
+                history.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
         PendingChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
@@ -147,7 +147,7 @@ record ObservationDraft(
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
         return new ProcessFacts(
                 false,
-                learned.clusterSeenIn(group),
+                learned.clusterSeen(),
                 Optional.empty(),
                 Instant.MAX,
                 periodic.lost(),

@@ -15,6 +15,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -46,7 +47,8 @@ import java.util.Optional;
  *
  * <p>Limit: a node without data cannot start while AWS does not answer. A second cluster can form if the group more than doubles
  * between the first {@code --once} and the start of etcd. {@code --force-empty-cluster} does not look for members outside the group.
- * A process that only gets old answers of AWS can form a cluster during a restore, which then waits until that etcd has stopped.
+ * A node can form a cluster beside a restore if it confirms between its {@code --once} and the start of etcd, or could not note that it has
+ * confirmed. The restore waits while that etcd runs, and no longer.
  */
 public record Forming(Observation observation, Policy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
@@ -62,6 +64,7 @@ public record Forming(Observation observation, Policy policy) {
         return forming.startIfDataMayBeHidden()
                 .or(() -> GroupAdmission.ofSelf(observation, RULE))
                 .or(forming::waitForEarlierCluster)
+                .or(forming::waitForConfirmedRestore)
                 .or(forming::waitForEarlierBackup)
                 .or(forming::waitForFirstRestore)
                 .or(forming::adoptFormingCluster)
@@ -141,8 +144,20 @@ public record Forming(Observation observation, Policy policy) {
                         && !tag.filter(it -> it.replaces(id)).isPresent())
                 .map(id -> awaitMember(
                         id.toString(),
-                        "etcd-aws has seen cluster " + id
-                                + " in this group since it started. If that cluster was a mistake, restart etcd-aws")));
+                        "etcd-aws has seen members of cluster " + id
+                                + " since it started. If they were started by mistake, restart etcd-aws")));
+    }
+
+    /** The restore relies on the confirmation, and does not wait for this node again. */
+    private Optional<Decision> waitForConfirmedRestore() {
+        if (observation.tag().isPresent()
+                || !observation.dataDirectory().examination().confirmedRestore()) {
+            return Optional.empty();
+        }
+        String time = Describe.duration(Examination.CONFIRMATION_COUNTS_FOR);
+        return Optional.of(Wait.forTime(
+                "AWS to show the group's tag again, for at most " + time,
+                RULE.because("this node has just confirmed a restore in that tag, so this answer of AWS may be old")));
     }
 
     /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */

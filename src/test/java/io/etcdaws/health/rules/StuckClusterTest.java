@@ -200,7 +200,8 @@ class StuckClusterTest {
                         Optional.empty(),
                         Optional.empty(),
                         false,
-                        Optional.empty()));
+                        Optional.empty(),
+                        false));
 
         String said = problems(seen, scene, CheckName.CLUSTER, CheckName.NODES).toString();
         assertTrue(

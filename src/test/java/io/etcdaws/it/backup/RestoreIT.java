@@ -2,6 +2,7 @@ package io.etcdaws.it.backup;
 
 import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,6 +54,20 @@ class RestoreIT extends WholeProgramTest {
         live.awaitConverged();
         assertEquals("kept\nyes\n", nodes.get(2).etcdctl("get", "kept").succeeded());
         assertSameData(nodes);
+    }
+
+    @Test
+    void aNodeThatHasConfirmedARestoreFormsNoClusterWhenItsNextProcessSeesNoTag() {
+        LabGroup group = groupOf(2);
+        LabNode node = group.node(0).knowingItsData();
+        group.cloud()
+                .tag("etcd-aws:cluster-id", "restoring c2 on " + group.node(1).id());
+        assertEnds(6, "cluster c2 to serve", node.run("--once", "--timeout", "10s"));
+
+        group.cloud().tag("etcd-aws:cluster-id", "");
+
+        assertEnds(6, "the group's tag again", node.run("--once", "--timeout", "15s"));
+        assertFalse(Files.exists(node.peersFile()));
     }
 
     /** Debian's etcd 3.5 has no etcdutl, so etcdctl restores. */

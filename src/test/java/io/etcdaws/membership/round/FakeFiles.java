@@ -52,7 +52,8 @@ final class FakeFiles implements LocalFiles {
                 Optional.empty(),
                 Optional.empty(),
                 byOnce,
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     @Override
@@ -109,6 +110,11 @@ final class FakeFiles implements LocalFiles {
     @Override
     public void claim(InstanceId instance) {
         done.add("claimed for " + instance);
+    }
+
+    @Override
+    public void recordConfirmation() {
+        done.add("confirmation recorded");
     }
 
     @Override

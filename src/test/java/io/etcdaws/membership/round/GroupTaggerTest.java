@@ -1,5 +1,7 @@
 package io.etcdaws.membership.round;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.etcdaws.membership.round.Outcome.Ending;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -12,8 +14,10 @@ import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the reconciler learns from an attempt to tag the group. */
@@ -31,6 +35,24 @@ class GroupTaggerTest extends ActorFixture {
         tag(Mode.ONCE).complete("tagged");
         reconciler.expectMessage(new Reconciler.TagAnswered(Optional.empty()));
         expectOutcome(Ending.GROUP_CALLED);
+    }
+
+    @Test
+    void aConfirmationIsOnTheDiskBeforeItIsInTheTag() {
+        String tag = "restoring c2 on i-0000000b fenced i-0000000a";
+        var decision = new Decision.WriteTag(ClusterTag.parse(tag), Rule.RESTORE_SNAPSHOT.because("a reason"));
+        CompletableFuture<Runnable> note = new CompletableFuture<>();
+        disk = note::complete;
+        spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, reconciler.ref(), progress.ref()))
+                .tell(new GroupTagger.Tag(
+                        decision, Scene.of("a").nodes("a not-serving").observation(), outcome.ref()));
+
+        Runnable write = note.orTimeout(10, TimeUnit.SECONDS).join();
+        groupActions.expectNone();
+        write.run();
+
+        groupActions.asked("record " + tag);
+        assertEquals(List.of("confirmation recorded"), files.done);
     }
 
     @Test

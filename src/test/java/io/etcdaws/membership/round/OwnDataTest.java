@@ -178,7 +178,7 @@ final class OwnDataTest extends ReconcilerFixture {
         var flaw =
                 OWN.identity().map(own -> new Examination.Flaw(Examination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
         files.found = new Examination(
-                flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false, Optional.empty());
+                flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false, Optional.empty(), false);
         startWithTag("c1");
         identified();
         scanFails(Kind.UNREACHABLE);

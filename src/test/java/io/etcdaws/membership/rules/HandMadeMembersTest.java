@@ -142,7 +142,8 @@ class HandMadeMembersTest {
                 Optional.empty(),
                 Optional.empty(),
                 true,
-                Optional.empty());
+                Optional.empty(),
+                false);
 
         String fix = EtcdExit.in(
                         Scene.of("a").nodes("a not-serving").observation().with(exited))

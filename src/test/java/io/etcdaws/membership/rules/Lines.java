@@ -185,7 +185,8 @@ public final class Lines {
                 .map(kind -> new Flaw(kind, data.identity().orElseThrow(), List.of("a check has failed")));
         int rebuilt = words.indexOf("rebuilt");
         int ranAs = words.indexOf("ran-as");
-        return flaw.isEmpty() && ranAs < 0
+        boolean confirmed = words.contains("confirmed-restore");
+        return flaw.isEmpty() && ranAs < 0 && !confirmed
                 ? Examination.NONE
                 : new Examination(
                         flaw,
@@ -202,7 +203,8 @@ public final class Lines {
                         ranAs < 0
                                 ? Optional.empty()
                                 : Optional.of(
-                                        new DataDirectory.Identity(memberId(words.get(ranAs + 1)), Samples.CLUSTER)));
+                                        new DataDirectory.Identity(memberId(words.get(ranAs + 1)), Samples.CLUSTER)),
+                        confirmed);
     }
 
     /**

@@ -46,7 +46,7 @@ class OverruledTagTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            cluster-seen | c1       | has seen cluster c1 in this group
+            cluster-seen | c1       | has seen members of cluster c1
             peers        | c silent | a node that does not answer may have
             desired      | 4        | needs all instances
             scans        | 1        | must see the same group

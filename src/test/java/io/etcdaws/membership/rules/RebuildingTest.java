@@ -203,7 +203,8 @@ class RebuildingTest {
                         Optional.empty(),
                         Optional.empty(),
                         false,
-                        Optional.empty()));
+                        Optional.empty(),
+                        false));
 
         assertEquals(reported, Conditions.of(seen, scene.policy()).toString().contains("the error \"in use\""));
     }

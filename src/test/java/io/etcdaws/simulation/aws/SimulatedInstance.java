@@ -53,6 +53,8 @@ public final class SimulatedInstance {
 
     /** In a third file there. */
     public Placements placements = Placements.NONE;
+    /** When it last confirmed a restore, by its own clock. */
+    public Optional<Instant> confirmedAt = Optional.empty();
 
     public InstanceState state = InstanceState.PENDING;
 

@@ -380,7 +380,7 @@ final class RestoreRegressionSimulationTest {
                 .at(3_336, Kind.RESTORE, 1, 39)
                 .assertReaches(
                         "i-00000001 +saw .* fenced i-00000001",
-                        "i-00000001 +saw .* decided to wait for a member of cluster",
+                        "i-00000001 +saw .* decided to wait for AWS to show the group's tag again",
                         "serves the restored data");
     }
 

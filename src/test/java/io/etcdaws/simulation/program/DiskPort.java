@@ -22,6 +22,8 @@ import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.Keys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -150,7 +152,16 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 stopped().flatMap(StoppedData::rolledBackFrom),
                 trial,
                 machine.allowedAt >= machine.bootedAt,
-                machine.notedEntry.keySet().stream().findFirst());
+                machine.notedEntry.keySet().stream().findFirst(),
+                machine.confirmedAt
+                        .filter(at ->
+                                Duration.between(at, wallClock()).abs().compareTo(Examination.CONFIRMATION_COUNTS_FOR)
+                                        < 0)
+                        .isPresent());
+    }
+
+    private Instant wallClock() {
+        return world.time.instant().plusMillis(program.machine.wallAhead);
     }
 
     @Override
@@ -181,7 +192,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                         world.etcd.version.text,
                         keysOf(data).revision(),
                         new ByteArrayInputStream(image))
-                .timed(Optional.empty(), world.time.instant().plusMillis(program.machine.wallAhead));
+                .timed(Optional.empty(), wallClock());
     }
 
     private static Keys keysOf(DataDisk data) {
@@ -223,6 +234,13 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     public void store(Placements placements) {
         if (program.countCall() && !program.machine.fileUnwritable) {
             program.machine.placements = placements;
+        }
+    }
+
+    @Override
+    public void recordConfirmation() {
+        if (program.countCall() && !program.machine.fileUnwritable) {
+            program.machine.confirmedAt = Optional.of(wallClock());
         }
     }
 

@@ -6,6 +6,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -219,6 +220,11 @@ public sealed interface Decision {
 
     /** Record on the group which cluster it has. */
     record WriteTag(ClusterTag tag, Reason reason) implements Decision {
+        /** Whether the tag says that this instance has no data that could start beside a restore. */
+        public boolean confirmsRestoreFor(InstanceId instance) {
+            return tag.restore().filter(it -> it.fenced().contains(instance)).isPresent();
+        }
+
         @Override
         public String summary() {
             return "tag the group with cluster " + tag;
