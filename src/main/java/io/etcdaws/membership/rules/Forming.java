@@ -47,8 +47,8 @@ import java.util.Optional;
  *
  * <p>Limit: a node without data cannot start while AWS does not answer. A second cluster can form if the group more than doubles
  * between the first {@code --once} and the start of etcd. {@code --force-empty-cluster} does not look for members outside the group.
- * A node can form a cluster beside a restore if it confirms between its {@code --once} and the start of etcd, or could not note that it has
- * confirmed. The restore waits while that etcd runs, and no longer.
+ * A node can form a cluster beside a restore if it confirms between its {@code --once} and the start of etcd, or if it lacks the note of its
+ * confirmation: the disk was full, or the process has another peers file or no data directory. The restore only waits while that etcd runs.
  */
 public record Forming(Observation observation, Policy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
@@ -155,9 +155,10 @@ public record Forming(Observation observation, Policy policy) {
             return Optional.empty();
         }
         String time = Describe.duration(Examination.CONFIRMATION_COUNTS_FOR);
-        return Optional.of(Wait.forTime(
-                "AWS to show the group's tag again, for at most " + time,
-                RULE.because("this node has just confirmed a restore in that tag, so this answer of AWS may be old")));
+        return Optional.of(Wait.forOthers(
+                "AWS to show the group's tag again",
+                RULE.because("this node has confirmed a restore in that tag within the last " + time
+                        + ", so this answer of AWS may be old")));
     }
 
     /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
