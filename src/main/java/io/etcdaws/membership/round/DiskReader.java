@@ -9,6 +9,7 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 
 /** The readings of the local files that a run needs. Each of them blocks. */
 record DiskReader(RunPorts ports) {
@@ -58,10 +59,14 @@ record DiskReader(RunPorts ports) {
                 : contents;
     }
 
-    /** The result of a reading that has failed. Only a configured file may fail; anything else is a bug, and is thrown. */
+    /** The result of a reading that has failed. A configured file may fail, and a signal may cancel the reading. Anything else is a bug, and is thrown. */
     static RunResult explain(Throwable failure) {
         if (failure instanceof LocalFiles.Unusable) {
             return new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage()));
+        }
+        if (failure instanceof CancellationException) {
+            return new RunResult(
+                    ExitCode.PEERS_FILE, "did not finish reading the local files: " + failure.getMessage());
         }
         throw new IllegalStateException("unexpected error while reading local files: " + failure, failure);
     }

@@ -36,7 +36,7 @@ final class FakeFiles implements LocalFiles {
     OptionalLong stoppedRevision = OptionalLong.empty();
     int examinations;
     int trials;
-    boolean unforeseen;
+    Optional<RuntimeException> failure = Optional.empty();
     boolean lockedByAnother;
     boolean locked;
     final List<String> done = new ArrayList<>();
@@ -66,8 +66,8 @@ final class FakeFiles implements LocalFiles {
 
     @Override
     public Contents inspect() {
-        if (unforeseen) {
-            throw new IllegalStateException("unforeseen");
+        if (failure.isPresent()) {
+            throw failure.get();
         }
         boolean fits =
                 peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();

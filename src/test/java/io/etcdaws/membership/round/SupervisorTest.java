@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
@@ -12,9 +14,16 @@ import org.junit.jupiter.api.Test;
 class SupervisorTest extends ReconcilerFixture {
     @Test
     void anUnforeseenFailureToReadFilesIsABug() {
-        files.unforeseen = true;
+        files.failure = Optional.of(new IllegalStateException("unforeseen"));
         spawn(Mode.ONCE);
         assertEnded(ExitCode.BUG, "unforeseen");
+    }
+
+    @Test
+    void aReadingThatASignalCancelsIsNoBugAndStartsNoEtcd() {
+        files.failure = Optional.of(new CancellationException("etcd-aws is stopping"));
+        spawn(Mode.ONCE);
+        assertEnded(ExitCode.PEERS_FILE, "etcd-aws is stopping");
     }
 
     @Test
