@@ -51,11 +51,15 @@
     <asm.version>9.11.1</asm.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
-    <!-- Options of the Java that runs the unit tests. Only the slow ones run long enough to benefit from the C2 compiler. -->
-    <surefire.java.options>-XX:TieredStopAtLevel=1</surefire.java.options>
+    <!-- Options of the Java that runs the unit tests. Only the slow ones run long enough to benefit from the C2 compiler.
+         Without it, the default cache for compiled code is too small for all tests. -->
+    <surefire.java.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.java.options>
+    <!-- How many classes of unit tests run side by side. -->
+    <surefire.forks>2</surefire.forks>
     <!-- Set to true to run only the integration tests. -->
     <surefire.skip>${maven.test.skip}</surefire.skip>
     <maven.test.skip>false</maven.test.skip>
+    <maven.resources.skip>false</maven.resources.skip>
     <!-- The jar lacks these, so tests must not find them either. -->
     <maven.test.dependency.excludes>software.amazon.awssdk:netty-nio-client,software.amazon.awssdk:apache5-client</maven.test.dependency.excludes>
     <!-- Unit tests with these tags run only in scripts/test with all tests, or if they are named. -->
@@ -414,7 +418,7 @@
           <tempDir>surefire${lab.suffix}</tempDir>
           <!-- Small worlds and simulations create short-lived objects, so a large young generation is fastest. -->
           <argLine>-XX:+UseSerialGC -Xms700m -Xmn500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${surefire.java.options}</argLine>
-          <forkCount>2</forkCount>
+          <forkCount>${surefire.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>true</failIfNoTests>
@@ -521,6 +525,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${maven.resources.skip}</skip>
               <target name="version">
                 <!-- Without env, Ant would log an error if git is missing. -->
                 <exec executable="env" failifexecutionfails="false" outputproperty="git.head" errorproperty="git.error" resultproperty="git.code">

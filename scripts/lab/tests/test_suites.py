@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
-from tools.suites import ALL, COMMIT, LINTERS
+from tools.suites import ALL, COMMIT, LINTERS, preparation
 
 SUITES = """from tools.suite import Suite
 def preparation(suites): return [Suite("build", "./build", after=())]
@@ -156,6 +156,11 @@ class TableTest(unittest.TestCase):
         jobs = re.findall(r"(?m)^\w+", run(SCRIPTS / "lab/test-deploy", "--list"))
         names = [name for suite in ALL for name in suite.command.partition("/test-deploy ")[2].split()]
         self.assertCountEqual(jobs, [job for job in jobs for name in names if job == name or job.startswith(f"{name}_")])
+
+    def test_eachSuiteGetsTheStepsThatItWaitsFor(self):
+        for suite in ALL:
+            steps = preparation([suite])
+            self.assertEqual({name for each in (suite, *steps) for name in each.after}, {step.name for step in steps}, suite.name)
 
     def test_theSuitesOfACommitNeedNoRoot(self):
         self.assertEqual([], [suite.name for suite in COMMIT + LINTERS if suite.needs_root])

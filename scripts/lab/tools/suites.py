@@ -22,12 +22,17 @@ def preparation(suites: list[Suite]) -> list[Suite]:
     option = max(suite.tools for suite in suites).setup_option
     steps = [
         Suite("tools", f'scripts/lab/tools/setup {option} >"$SCRATCH/tools"', after=()),
-        Suite("build", maven("package -DskipTests"), after=()),
+        Suite("classes", maven("test -DskipTests"), after=()),
+        # It leaves the classes alone, because the unit tests may already use them.
+        Suite("jar", maven("package -Dmaven.resources.skip -Dmaven.main.skip -Dmaven.test.skip"), after=("classes",)),
         # The tests start the program hundreds of times. A class archive saves most of the CPU time of a start.
-        Suite("archive", f'ETCD_AWS_JAVA_HOME="$JAVA_25" JVM_JAR="$PWD/target/etcd-aws.jar" {ARCHIVE}', after=("tools", "build")),
+        Suite("archive", f'ETCD_AWS_JAVA_HOME="$JAVA_25" JVM_JAR="$PWD/target/etcd-aws.jar" {ARCHIVE}', after=("tools", "jar")),
     ]
     needed = {name for suite in suites for name in suite.after}
-    return [step for step in steps if step.name in needed or "archive" in needed]
+    for step in reversed(steps):
+        if step.name in needed:
+            needed.update(step.after)
+    return [step for step in steps if step.name in needed]
 
 
 def java(name: str, features: str, classes: str, tools: Tools = Tools.INTEGRATION, needs_root: bool = False) -> Suite:
@@ -49,7 +54,7 @@ def with_own_mounts(suite: Suite) -> Suite:
 def slow_unit_tests(name: str, features: str, classes: list[str]) -> Suite:
     # These run long enough to benefit from the C2 compiler.
     options = f"-Dgroups='slow & !root' -Dtest='{','.join(classes)}' -Dsurefire.java.options="
-    return Suite(name, unit_tests(options), tuple(features.split()), after=("build",))
+    return Suite(name, unit_tests(options), tuple(features.split()), after=("classes",))
 
 
 ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive"
@@ -72,12 +77,13 @@ SINGLE_TESTS = (
 COMMIT = [
     # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
     Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("-Dit.groups=capability -Dit.forks=2")),
-    Suite("unit", unit_tests(), after=("build",)),
+    # Another suite runs beside it, so a second process would only load and compile everything again.
+    Suite("unit", unit_tests("-Dsurefire.forks=1"), after=("classes",)),
     Suite("scripts", python_tests(f"{FAST_JOBS} {SINGLE_TESTS}"), ("deploy",), after=("tools",)),
 ]
 LINTERS = [
-    # After the build, because two runs of Maven must not download the same file at once.
-    Suite("analysis", maven("-Panalysis test-compile"), after=("build",)),
+    # After the jar, because two runs of Maven must not download the same file at once.
+    Suite("analysis", maven("-Panalysis test-compile"), after=("jar",)),
     Suite("lint", "scripts/lab/tools/lint", after=("tools",)),
 ]
 
@@ -129,7 +135,7 @@ ALL = [
     python("permissions", "deploy membership backup", "permissions"),
     python("page", "health sandbox", "page monitoring sandbox"),
     Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),
-    Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("build",)),
+    Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("classes",)),
     *LINTERS,
     *COMMIT,
 ]
