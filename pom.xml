@@ -574,6 +574,7 @@
                   <arg value="${tools}"/>
                   <arg file="${project.basedir}/src/main/packaging/PlainLambdas.java"/>
                   <arg file="${project.build.directory}/plain.jar"/>
+                  <arg value="${project.build.outputTimestamp}"/>
                 </exec>
                 <!-- Repacks with a fixed timestamp, because ProGuard's jar contains the build time. -->
                 <zip destfile="${project.build.directory}/etcd-aws.jar" filesonly="true" level="9" modificationtime="${project.build.outputTimestamp}">

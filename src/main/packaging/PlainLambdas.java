@@ -7,6 +7,9 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +30,7 @@ import org.objectweb.asm.Type;
  *
  * <p>The archive cannot hold classes compiled for Java 5 either, such as picocli's, so they are upgraded to Java 8.
  *
- * <p>The build runs this step from source: {@code java -cp asm.jar PlainLambdas.java some.jar}.
+ * <p>The build runs this step from source: {@code java -cp asm.jar PlainLambdas.java some.jar TIME}. All files get that time.
  */
 public final class PlainLambdas {
     private static final String FACTORY = "java/lang/invoke/LambdaMetafactory";
@@ -65,6 +68,16 @@ public final class PlainLambdas {
             PlainLambdas plain = new PlainLambdas(jar, loader);
             for (Path each : files.filter(it -> it.toString().endsWith(".class")).toList()) {
                 Files.write(each, plain.rewritten(Files.readAllBytes(each)));
+            }
+            plain.setTimes(FileTime.from(Instant.parse(arguments[1])));
+        }
+    }
+
+    /** This file system stores the times in an extra field of each entry. Ant would copy that field, and ignore its own fixed time. */
+    private void setTimes(FileTime time) throws IOException {
+        try (Stream<Path> files = Files.walk(jar.getPath("/"))) {
+            for (Path each : files.filter(Files::isRegularFile).toList()) {
+                Files.getFileAttributeView(each, BasicFileAttributeView.class).setTimes(time, time, time);
             }
         }
     }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,15 @@ class PackedJarIT extends WholeProgramTest {
         long bytes = Files.size(Tools.jar());
 
         assertEquals(Math.min(bytes, LARGEST_BYTES), bytes);
+    }
+
+    @Test
+    void doesNotDependOnTheTimeOfItsBuild() throws IOException {
+        try (JarFile jar = new JarFile(Tools.jar().toFile())) {
+            assertEquals(
+                    List.of(jar.getEntry("META-INF/LICENSE").getLastModifiedTime()),
+                    jar.stream().map(JarEntry::getLastModifiedTime).distinct().toList());
+        }
     }
 
     @Test
