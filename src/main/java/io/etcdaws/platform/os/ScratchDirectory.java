@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,9 +103,17 @@ public final class ScratchDirectory implements Closeable {
             deleteTree(top.resolve(TRASH));
             path().toFile().renameTo(top.resolve(TRASH).toFile());
             deleteTree(top.resolve(TRASH));
-            deleteTree(top);
+            deleteTop();
         } finally {
             AtExit.remove(this);
+        }
+    }
+
+    private void deleteTop() throws IOException {
+        try {
+            deleteTree(top);
+        } catch (DirectoryNotEmptyException e) {
+            // Another process has just created the lock again, to test it. It gets that lock, and deletes the rest.
         }
     }
 

@@ -1,10 +1,13 @@
 package io.etcdaws.platform.os;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.platform.files.WatchedDisk;
 import io.etcdaws.sandbox.machine.ProcessTree;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +91,22 @@ class ScratchDirectoryTest {
         ScratchDirectory.in(parent).close();
 
         assertNothingIsLeft();
+    }
+
+    @Test
+    void closesAlthoughAnotherProcessTestsItsLockAtTheLastMoment() throws ReflectiveOperationException {
+        assertEquals(List.of("lock"), WatchedDisk.loader().call(getClass(), "closeWhileTheLockReturns", parent));
+    }
+
+    /** Returns what is left for the other process. */
+    static List<String> closeWhileTheLockReturns(Path parent) throws IOException {
+        ScratchDirectory scratch = ScratchDirectory.in(parent);
+        File lock = scratch.top().resolve("lock").toFile();
+        WatchedDisk disk = new WatchedDisk(parent, "", any -> assertDoesNotThrow(lock::createNewFile));
+        try (disk) {
+            scratch.close();
+        }
+        return List.of(scratch.top().toFile().list());
     }
 
     @Test
