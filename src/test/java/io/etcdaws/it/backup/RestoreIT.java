@@ -70,6 +70,32 @@ class RestoreIT extends WholeProgramTest {
         assertFalse(Files.exists(node.peersFile()));
     }
 
+    /** The way out that docs/limits.md gives. */
+    @Test
+    void aClusterThatLosesItsQuorumWhileTheTagStillNamesItsRestoreIsRestoredOnceTheTagIsSet() {
+        LiveGroup live = live(groupOf(2)).formed();
+        LabNode left = live.running().get(0);
+        awaitTag(live.group());
+        left.etcdctl("put", "kept", "yes").succeeded();
+        String cluster = LabGroup.clusterId(left);
+        live.recorder().forget();
+        live.terminate(live.running().get(1));
+        Awaitility.await("the loss of the quorum")
+                .until(() -> left.etcdctl("endpoint", "health").exitCode() != 0);
+        live.group()
+                .cloud()
+                .tag("etcd-aws:cluster-id", "restoring " + cluster + " on " + left.id() + " replaces c1 data:latest");
+        assertEnds(
+                6,
+                "does not serve the restored data",
+                left.run("snapshot", "restore", "--yes", "latest", "--timeout", "5s"));
+
+        live.group().cloud().tag("etcd-aws:cluster-id", cluster);
+
+        left.run("snapshot", "restore", "--yes", "latest").succeeded();
+        assertEquals("kept\nyes\n", left.etcdctl("get", "kept").succeeded());
+    }
+
     /** Debian's etcd 3.5 has no etcdutl, so etcdctl restores. */
     @Test
     void anInterruptedRestoreIsFinishedByTheNextAndWaitsForOldMembersThatAreDown() {
