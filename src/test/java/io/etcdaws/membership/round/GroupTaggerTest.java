@@ -51,7 +51,7 @@ class GroupTaggerTest extends ActorFixture {
         groupActions.expectNone();
         write.run();
 
-        groupActions.asked("record " + tag);
+        groupActions.asked("record " + tag).complete("tagged");
         assertEquals(List.of("confirmation recorded"), files.done);
     }
 
