@@ -198,7 +198,8 @@ class ReleasedStacksTest(unittest.TestCase):
         return ((release, path.stem) for release, root in RELEASES.items() for path in sorted(root.glob("cloudformation/*.yaml")))
 
     def test_allReleasesAreCompared(self) -> None:
-        self.assertLessEqual({"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4"}, {release for release, _ in self.released_templates()})
+        expected = {"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f"}
+        self.assertLessEqual(expected, {release for release, _ in self.released_templates()})
 
     def test_theSchemasNameThePropertiesThatReplaceAResource(self) -> None:
         self.assertIn("GroupDescription", replacing_properties("AWS::EC2::SecurityGroup"))
@@ -223,6 +224,7 @@ class ReleasedStacksTest(unittest.TestCase):
         of_stack, of_resources = "terraform", "terraform/modules/members"
         self.assertIn('output "outputs"', terraform_interface(RELEASES["fb450a68"] / of_stack)[0])
         self.assertIn('module "backup": resource "aws_s3_bucket" "backup"', terraform_interface(RELEASES["590dd1c4"] / of_resources)[0])
+        self.assertIn('resource "terraform_data" "baseline"', terraform_interface(RELEASES["67242f7f"] / of_resources)[0])
         for release, module in itertools.product(RELEASES, (of_stack, of_resources)):
             offered, required = terraform_interface(ROOT / module)
             offered_before, required_before = terraform_interface(RELEASES[release] / module)

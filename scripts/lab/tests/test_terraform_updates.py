@@ -5,6 +5,7 @@ import contextlib
 import json
 import re
 import shutil
+from pathlib import Path
 from typing import Any
 
 from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
@@ -17,7 +18,6 @@ from test_released_stacks import RELEASES
 from test_scripts import archive
 from test_templates import Rendering, Template
 
-RELEASE = RELEASES["590dd1c4"]
 GROUP = "module.etcd.aws_autoscaling_group.members"
 TEMPLATE = "module.etcd.aws_launch_template.members"
 BUCKET = "module.etcd.module.backup.aws_s3_bucket.backup"
@@ -52,6 +52,26 @@ DEMANDS = """module "etcd" {
 """
 
 
+def begin_with(release: str, example: Workspace, directory: Path) -> None:
+    """Applies the example of a release, and then puts today's sources back into `directory`/clone."""
+    sources, today = directory / "clone/terraform", directory / "today"
+    sources.rename(today)
+    shutil.copytree(RELEASES[release] / "terraform", sources)
+    for name in ("etcd-aws", "etcd"):
+        archive(example.directory / f"{name}.tar.gz", f"{name}/NOTICE", b"")
+    example.shell("tofu init")
+    example.shell("tofu apply -auto-approve -parallelism=30")
+    shutil.copytree(today, sources, dirs_exist_ok=True)
+
+
+class ReleasedProtectionTest(DirectoryTest):
+    def test_theStateOf67242f7fKeepsItsResourcesAndItsProtection(self) -> None:
+        example = Workspace(self.directory / "clone", EXAMPLE, self.stack.enter_context(contextlib.closing(ProviderAws())))
+        begin_with("67242f7f", example, self.directory)
+        self.assertEqual([], [address for address, actions in example.planned().items() if address.startswith("module.etcd.") and "delete" in actions])
+        self.assertIn("deletion_protection refuses this plan", example.shell("tofu plan -refresh=false -var name=other", code=1))
+
+
 class UpdatesTest(DirectoryTest):
     """One test takes all steps, because each needs the cluster that the one before has left."""
 
@@ -82,15 +102,8 @@ class UpdatesTest(DirectoryTest):
         return base64.b64decode(self.example.resource(TEMPLATE)["user_data"]).decode()
 
     def upgrade_from_release(self) -> None:
-        sources, today = self.directory / "clone/terraform", self.directory / "today"
-        sources.rename(today)
-        shutil.copytree(RELEASE / "terraform", sources)
-        for name in ("etcd-aws", "etcd"):
-            archive(self.example.directory / f"{name}.tar.gz", f"{name}/NOTICE", b"")
-        self.example.shell("tofu init")
-        self.apply()
+        begin_with("590dd1c4", self.example, self.directory)
         self.released_arns = [self.example.resource(address)["arn"] for address in (GROUP, BUCKET, *SECRETS)]
-        shutil.copytree(today, sources, dirs_exist_ok=True)
         changed = {address: actions for address, actions in self.example.planned().items() if actions != ["create"]}
         self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node"), ["update"]), changed)
         self.apply("plan")
