@@ -94,3 +94,6 @@ class ReleasedNodeTest(unittest.TestCase):
 
     def test_what590dd1c4OfferedStillWorks(self) -> None:
         self.check("590dd1c4")
+
+    def test_what67242f7fOfferedStillWorks(self) -> None:
+        self.check("67242f7f")

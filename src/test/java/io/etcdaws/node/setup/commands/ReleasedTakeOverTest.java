@@ -1,0 +1,86 @@
+package io.etcdaws.node.setup.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.node.setup.commands.ForeignMember.Way;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the files of a takeover that a release had brought as far as the start of etcd. */
+class ReleasedTakeOverTest {
+    private static final Path RELEASED = Path.of("src/test/resources/released/67242f7f/node/taking-over");
+    private static final String UNFINISHED = "/etc/etcd-aws/take-over.unfinished";
+
+    private ForeignMember member;
+    private List<String> files;
+
+    @BeforeEach
+    void createMember(@TempDir Path directory) throws IOException {
+        member = new ForeignMember(directory, "etcd3.service");
+        try (Stream<Path> all = Files.walk(RELEASED)) {
+            files = all.filter(Files::isRegularFile)
+                    .map(file -> "/" + RELEASED.relativize(file))
+                    .toList();
+        }
+        for (String file : files) {
+            member.host.write(file, released(file));
+        }
+        member.link("/usr/local/bin/etcd", member.host.machine.path("/opt/etcd/etcd"));
+        member.enabled.add("etcd.service");
+    }
+
+    @Test
+    void finishesItWithoutAnotherStopOfEtcd() throws IOException {
+        member.boot();
+
+        assertTrue(member.setup.succeeds("--take-over").contains("continuing a takeover"));
+
+        assertFalse(member.has(UNFINISHED));
+        assertStaysTakenOver();
+    }
+
+    @Test
+    void goesBackToTheOldUnitAndLeavesNoFile() throws IOException {
+        member.newWayFails = true;
+        member.boot();
+
+        member.setup.fails("--take-over", 1, "The old etcd3.service runs with its data");
+
+        assertEquals(Way.OLD, member.way);
+        assertEquals(List.of(), files.stream().filter(member::has).toList());
+    }
+
+    /** A finished takeover has the same files, apart from its record. */
+    @Test
+    void aLaterSetupKeepsAFinishedTakeover() throws IOException {
+        Files.delete(member.host.machine.path(UNFINISHED));
+        member.boot();
+
+        member.setup.succeeds("--again");
+
+        assertStaysTakenOver();
+    }
+
+    private void assertStaysTakenOver() throws IOException {
+        assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
+        for (String file : files.stream().filter(it -> !it.equals(UNFINISHED)).toList()) {
+            assertEquals(settingsIn(released(file)), settingsIn(member.host.read(file)), file);
+        }
+    }
+
+    private static String released(String file) throws IOException {
+        return Files.readString(Path.of(RELEASED + file));
+    }
+
+    private static List<String> settingsIn(String text) {
+        return text.lines().filter(line -> !line.startsWith("#")).toList();
+    }
+}
