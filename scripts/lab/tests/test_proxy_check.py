@@ -146,7 +146,7 @@ class CheckTest(DirectoryTest):
                     wait_until(lambda shown=shown: "Still waiting for AWS" in shown.read_text(), shown.read_text)
                 self.assertRegex(shown.read_text(), rf"{proxy.third} +0 +yes")
 
-    def test_anHaproxyOfTheLastReleaseRestartsOnceForTheNewChecks(self) -> None:
+    def test_anHaproxyOf590dd1c4RestartsOnceForTheNewChecks(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
         proxy.start("ETCD_36")
         proxy.periodic.kill()

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A group has nodes of the last release and of this one. */
 class MixedReleasesIT extends RestoringTest {
-    private static final String LAST_RELEASE = "590dd1c4";
+    private static final String LAST_RELEASE = "67242f7f";
 
     @Test
     void replacesANodeAndRestoresWithEitherRelease() {
