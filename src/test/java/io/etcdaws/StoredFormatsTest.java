@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.snapshot.BootstrapMark;
 import io.etcdaws.backup.snapshot.Catalog;
+import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
 import io.etcdaws.backup.snapshot.Snapshots;
@@ -68,6 +69,9 @@ class StoredFormatsTest {
             75dae59c | 8 | restoring | 5a36e4a5d7b435f4 | i-00000001 |            | 3f946c3d53ba7e99 5c8a3dbd729d33e7 e352a8fdc4d1ca52
             590dd1c4 | 1 | serving   | e352a8fdc4d1ca52 |            |            |
             590dd1c4 | 6 | serving   | b772f1ef82c7d45  |            |            | 537f38630b629eec e352a8fdc4d1ca52
+            67242f7f | 1 | serving   | e352a8fdc4d1ca52 |            |            |
+            67242f7f | 4 | serving   | acb6cb47025edfe5 |            |            | e352a8fdc4d1ca52
+            67242f7f | 6 | serving   | 9cb04a60683a02ec |            |            | acb6cb47025edfe5 e352a8fdc4d1ca52
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -120,10 +124,19 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 5,", "3, 5,", "5, 4, 537f38630b629eec@1798784762240004", "9, , e352a8fdc4d1ca52@45"})
-    void readsTheWantedDataOfARestoreAndWritesTheSameText(int line, @Nullable Long revision, @Nullable String limit)
-            throws IOException {
-        String text = clusterTag("590dd1c4", line);
+    @CsvSource({
+        "590dd1c4, 2, 5,",
+        "590dd1c4, 3, 5,",
+        "590dd1c4, 5, 4, 537f38630b629eec@1798784762240004",
+        "590dd1c4, 9, , e352a8fdc4d1ca52@45",
+        "67242f7f, 2, 5,",
+        "67242f7f, 3, 5,",
+        "67242f7f, 5, 4, acb6cb47025edfe5@1798855457569004",
+        "67242f7f, 8, , 1d8b128c07eb4f51@2"
+    })
+    void readsTheWantedDataOfARestoreAndWritesTheSameText(
+            String commit, int line, @Nullable Long revision, @Nullable String limit) throws IOException {
+        String text = clusterTag(commit, line);
         WantedData wanted =
                 revision == null ? WantedData.LATEST : WantedData.at(ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
         ClusterTag tag = ClusterTag.parse(text);
@@ -134,19 +147,28 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8, true", "9, true", "10, false"})
-    void readsTheRecordOfARecoveryAndWritesTheSameText(int line, boolean underWay) throws IOException {
-        String text = clusterTag("590dd1c4", line);
-        var recovery = new Recovery(
-                Instant.parse("2027-01-01T06:31:23Z"),
-                Recovery.Source.BACKUP,
-                45,
-                Instant.parse("2027-01-01T06:30:43Z"),
-                Instant.parse("2027-01-01T06:30:44Z"));
+    @CsvSource(delimiter = '|', textBlock = """
+            590dd1c4 | 8  | true  | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z
+            590dd1c4 | 9  | true  | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z
+            590dd1c4 | 10 | false | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z
+            67242f7f | 8  | true  | 1d8b128c07eb4f51 | 2  | 2027-01-02T02:10:15Z | 2027-01-02T02:09:55Z
+            67242f7f | 9  | false | 1d8b128c07eb4f51 | 2  | 2027-01-02T02:10:15Z | 2027-01-02T02:09:55Z
+            """)
+    void readsTheRecordOfARecoveryAndWritesTheSameText(
+            String commit,
+            int line,
+            boolean underWay,
+            String replaced,
+            long revision,
+            Instant at,
+            Instant completeUntil)
+            throws IOException {
+        String text = clusterTag(commit, line);
+        var recovery = new Recovery(at, Recovery.Source.BACKUP, revision, completeUntil, completeUntil.plusSeconds(1));
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(recovery), tag.recovery());
-        assertEquals(List.of("e352a8fdc4d1ca52"), tag.replaced());
+        assertEquals(List.of(replaced), tag.replaced());
         assertEquals(underWay, tag.restore().isPresent());
         assertEquals(text, tag.toString());
     }
@@ -157,7 +179,8 @@ class StoredFormatsTest {
         "e5468a21, c8e56121b6836f64, 6e9eba22d9bfbb40",
         "5e8e247d, c8e56121b6836f64, 6e9eba22d9bfbb40",
         "75dae59c, ca22bb76fd5e3500, e352a8fdc4d1ca52",
-        "590dd1c4, ca22bb76fd5e3500, e352a8fdc4d1ca52"
+        "590dd1c4, ca22bb76fd5e3500, e352a8fdc4d1ca52",
+        "67242f7f, ca22bb76fd5e3500, e352a8fdc4d1ca52"
     })
     void readsTheNoteBesideDataAndWritesTheSameText(String commit, String member, String cluster) throws IOException {
         Path data = RELEASED.resolve(commit + "/stored/data");
@@ -173,7 +196,7 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fb450a68", "75dae59c", "590dd1c4"})
+    @ValueSource(strings = {"fb450a68", "75dae59c", "590dd1c4", "67242f7f"})
     void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText(String commit) throws IOException {
         String note = note(RELEASED.resolve(commit + "/stored/before-first-start"));
 
@@ -210,7 +233,10 @@ class StoredFormatsTest {
         "75dae59c, other-snapshots, 2026-12-31T101002Z, true, ca22bb76fd5e3500,",
         "590dd1c4, snapshots, 2027-01-01T000000Z, false, ca22bb76fd5e3500,",
         "590dd1c4, other-snapshots, 2027-01-01T062530Z, false, , no other member served",
-        "590dd1c4, other-snapshots, 2027-01-01T062606Z, true, ca22bb76fd5e3500,"
+        "590dd1c4, other-snapshots, 2027-01-01T062606Z, true, ca22bb76fd5e3500,",
+        "67242f7f, snapshots, 2027-01-02T000000Z, false, 2b688658e37b7e49,",
+        "67242f7f, other-snapshots, 2027-01-02T020355Z, false, , no other member served",
+        "67242f7f, other-snapshots, 2027-01-02T020419Z, true, ca22bb76fd5e3500,"
     })
     void readsTheConfirmationAndQuotaOfASnapshotAndWritesTheSameText(
             String commit,
@@ -237,8 +263,31 @@ class StoredFormatsTest {
         }
     }
 
+    @Test
+    void readsTheVersionOfTheUsersInASnapshot() throws IOException {
+        var store = new DirectoryStore(RELEASED.resolve("67242f7f/stored/snapshots"));
+
+        assertEquals(
+                List.of(OptionalLong.of(2)),
+                Snapshots.of(store, "etcd-1").catalog().readable().stream()
+                        .map(Snapshot::usersVersion)
+                        .toList());
+    }
+
+    @Test
+    void readsOnTheNodeAndInTheStoreThatAMembersDataDiffers() throws IOException {
+        Path stored = RELEASED.resolve("67242f7f/stored");
+        DataDirectory data = new EtcdData(stored.resolve("differing"), EtcdData.Origin.SETTING, Optional.empty())
+                .inspect()
+                .directory();
+        var group = new StoredGroup(new DirectoryStore(stored.resolve("marked")), "etcd-1");
+
+        assertTrue(data.differs());
+        assertTrue(new DifferenceMark(group, data.identity().orElseThrow()).exists());
+    }
+
     @ParameterizedTest
-    @CsvSource({"75dae59c, 5a1d057ceaa49198", "590dd1c4, f8a96306d92d7052"})
+    @CsvSource({"75dae59c, 5a1d057ceaa49198", "590dd1c4, f8a96306d92d7052", "67242f7f, de71845c5c461dff"})
     void readsWhichClusterHasBegunWithABackup(String commit, String cluster) throws IOException {
         var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/begun"));
         BootstrapMark mark = new BootstrapMark(new StoredGroup(store, "etcd-2"));
@@ -252,7 +301,8 @@ class StoredFormatsTest {
     @ParameterizedTest
     @CsvSource({
         "75dae59c, 2026-12-31T100726.870Z, 2026-12-31T100737.125Z",
-        "590dd1c4, 2027-01-01T062450.495Z, 2027-01-01T062504.069Z"
+        "590dd1c4, 2027-01-01T062450.495Z, 2027-01-01T062504.069Z",
+        "67242f7f, 2027-01-02T020332.696Z, 2027-01-02T020343.117Z"
     })
     void readsTheRecentNamesOfRecordedChanges(String commit, String fourthAt, String fifthAt) {
         var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/snapshots"));
@@ -268,7 +318,8 @@ class StoredFormatsTest {
     @CsvSource({
         "5e8e247d, 2026-12-28T02:12:48Z, 2026-12-28T04:12:48Z, 00000001",
         "75dae59c, 2026-12-31T10:07:57Z, 2026-12-31T12:07:57Z, 00000001 00000002",
-        "590dd1c4, 2027-01-01T06:25:09Z, 2027-01-01T08:25:09Z, 00000002 00000001"
+        "590dd1c4, 2027-01-01T06:25:09Z, 2027-01-01T08:25:09Z, 00000002 00000001",
+        "67242f7f, 2027-01-02T02:03:48Z, 2027-01-02T04:03:48Z, 00000002 00000001"
     })
     void readsAPauseWithItsConfirmationAndWritesTheSameText(String commit, Instant from, Instant until, String seenBy)
             throws IOException {
@@ -281,7 +332,7 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"5e8e247d", "75dae59c", "590dd1c4"})
+    @ValueSource(strings = {"5e8e247d", "75dae59c", "590dd1c4", "67242f7f"})
     void readsTheEndOfAPauseAndWritesTheSameText(String commit) throws IOException {
         Map<String, String> tags = tags(commit, "resumed.txt");
         Pause pause = Pause.in(tags).orElseThrow();

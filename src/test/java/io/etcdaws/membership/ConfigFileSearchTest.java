@@ -24,7 +24,12 @@ class ConfigFileSearchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5e8e247d, /tmp/etcd.yaml", "75dae59c, /srv/etcd.yaml", "590dd1c4, /srv/etcd.yaml"})
+    @CsvSource({
+        "5e8e247d, /tmp/etcd.yaml",
+        "75dae59c, /srv/etcd.yaml",
+        "590dd1c4, /srv/etcd.yaml",
+        "67242f7f, /tmp/recorded-3/etcd.yaml"
+    })
     void findsTheFileOfAnEtcdThatAReleaseHasStopped(String commit, String file) {
         Path stored = Path.of("src/test/resources/released", commit, "stored");
         EtcdData data = new EtcdData(stored.resolve("ignored"), EtcdData.Origin.SETTING, Optional.empty());

@@ -50,10 +50,17 @@ class SignFilesTest {
 
     @Test
     void readsASignOf590dd1c4AndWritesTheSameFile() throws IOException {
-        String name = "2027-01-01T063043.638Z_e352a8fdc4d1ca52_45.txt";
-        Path released = Path.of("src/test/resources/released/590dd1c4/stored/signs/@alive/etcd-1", name);
-        var sign =
-                new SignOfLife(Instant.parse("2027-01-01T06:30:43.638Z"), ClusterId.parseHex("e352a8fdc4d1ca52"), 45);
+        assertOpens("590dd1c4", "2027-01-01T063043.638Z_e352a8fdc4d1ca52_45.txt", "2027-01-01T06:30:43.638Z", 45);
+    }
+
+    @Test
+    void readsASignOf67242f7fAndWritesTheSameFile() throws IOException {
+        assertOpens("67242f7f", "2027-01-02T020336.247Z_e352a8fdc4d1ca52_4.txt", "2027-01-02T02:03:36.247Z", 4);
+    }
+
+    private void assertOpens(String commit, String name, String at, long revision) throws IOException {
+        Path released = Path.of("src/test/resources/released", commit, "stored/signs/@alive/etcd-1", name);
+        var sign = new SignOfLife(Instant.parse(at), ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
         List<Seat> members = List.of(
                 new Seat(MemberId.parseHex("2b688658e37b7e49"), true, InstanceId.fromName("i-00000002")),
                 new Seat(MemberId.parseHex("ca22bb76fd5e3500"), true, InstanceId.fromName("i-00000001")));

@@ -3,7 +3,9 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.course.RequestedData;
 import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.RevisionLimit;
@@ -12,14 +14,17 @@ import io.etcdaws.platform.datadir.EtcdData;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the notes of restores that a release had begun, so that this version can finish or cancel them. */
+/** Opens the notes and records of restores that a release had begun, so that this version can finish or cancel them. */
 class ReleasedRestoreTest {
     private static final ClusterId RESTORED = new ClusterId(0xc2);
 
@@ -56,11 +61,68 @@ class ReleasedRestoreTest {
                 Set.of(directory.resolve("restoring").toFile().list()));
     }
 
+    @ParameterizedTest
+    @MethodSource("records")
+    void readsEveryPartOfARecordAndWritesTheSameText(String restore, RestoreRecord expected) throws Exception {
+        Path released = notesOf("67242f7f", restore);
+
+        new RecordFile(directory).write(expected);
+
+        assertEquals(Optional.of(expected), new RecordFile(released).read());
+        assertEquals(Files.readString(released.resolve("record")), Files.readString(directory.resolve("record")));
+    }
+
+    static List<Arguments> records() {
+        String moment = "latest --at 2027-01-02T02:03:37Z";
+        var replacing = new RestoreRecord(
+                ClusterId.parseHex("acb6cb47025edfe5"),
+                Optional.of(1895624027L),
+                Optional.of(new RequestedData("latest", "latest", Optional.empty())),
+                true,
+                Optional.empty(),
+                Optional.of("member.old-20270102T020428Z"),
+                new RestoreRecord.Claiming());
+        var goingBack = new RestoreRecord(
+                ClusterId.parseHex("9cb04a60683a02ec"),
+                Optional.of(895985255L),
+                Optional.of(new RequestedData(moment, moment, Optional.empty())),
+                true,
+                Optional.of(new RevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
+                Optional.of("member.old-20270102T020518Z"),
+                new RestoreRecord.Placing(
+                        Instant.parse("2027-01-02T02:05:19.134956500Z"),
+                        Optional.of(new Boot(
+                                "fbc6d0d5-a364-4699-affb-630d4c2e949f", Instant.ofEpochMilli(1798854662145L)))));
+        var cancelling = new RestoreRecord(
+                RESTORED,
+                Optional.of(1234L),
+                Optional.of(new RequestedData(
+                        "/srv/my backup.db", "my backup.db", Optional.of(Instant.parse("2026-12-27T15:52:00Z")))),
+                false,
+                Optional.empty(),
+                Optional.of("member.old-20261227T155200Z"),
+                new RestoreRecord.Cancelling(Optional.of(ClusterId.parseHex("e352a8fdc4d1ca52"))));
+        return List.of(
+                Arguments.of("replacing", replacing),
+                Arguments.of("going-back", goingBack),
+                Arguments.of("cancelling", cancelling));
+    }
+
     @Test
     void recognizesTheSameRequest() throws Exception {
         RestoreCall call = RestoreCall.of("latest").at(Moment.at(Instant.parse("2026-12-31T10:07:29Z")));
 
         assertTrue(open(notesOf("75dae59c", "going-back")).wentBackFor(call));
+    }
+
+    @Test
+    void recognizesTheSameRequestInARecord() throws Exception {
+        RestoreCall call = RestoreCall.of("latest").at(Moment.at(Instant.parse("2027-01-02T02:03:37Z")));
+
+        assertTrue(new RecordFile(notesOf("67242f7f", "going-back"))
+                .read()
+                .orElseThrow()
+                .wentBackFor(call));
     }
 
     @Test

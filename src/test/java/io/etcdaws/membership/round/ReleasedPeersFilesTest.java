@@ -1,11 +1,15 @@
 package io.etcdaws.membership.round;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.membership.peersfile.ConfirmationFile;
 import io.etcdaws.membership.peersfile.EntryFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.LastStart;
 import io.etcdaws.membership.peersfile.PeriodicLock;
+import io.etcdaws.membership.peersfile.PlacementFile;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.peersfile.WitnessFile;
@@ -30,6 +34,7 @@ import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -63,6 +68,11 @@ class ReleasedPeersFilesTest {
         assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, extended(format, data));
         assertOpens("75dae59c/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
         assertOpens("590dd1c4/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
+        assertOpens(
+                "67242f7f/stored/peers/extended." + format,
+                "127.150.1.",
+                UNIQUE,
+                extended(format, "/tmp/recorded/i-00000001/data"));
     }
 
     private static PeersFileSettings extended(PeersFileFormat format, String dataDirectory) {
@@ -80,13 +90,15 @@ class ReleasedPeersFilesTest {
         assertOpens("5e8e247d/stored/peers/plain.systemd", "127.101.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("75dae59c/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("590dd1c4/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens("67242f7f/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
     }
 
     @ParameterizedTest
     @CsvSource({
         "5e8e247d, c8e56121b6836f64, 10, 1139677215",
         "75dae59c, ca22bb76fd5e3500, 12, -247369677",
-        "590dd1c4, ca22bb76fd5e3500, 12, 3455810078"
+        "590dd1c4, ca22bb76fd5e3500, 12, 3455810078",
+        "67242f7f, ca22bb76fd5e3500, 12, -1100520669"
     })
     void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
         Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
@@ -104,7 +116,8 @@ class ReleasedPeersFilesTest {
         "e5468a21, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
         "5e8e247d, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
         "75dae59c, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
-        "590dd1c4, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
+        "590dd1c4, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
+        "67242f7f, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
     })
     void opensTheFilesBesideIt(String commit, String cluster, String own, String other) {
         Path peersFile = Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers");
@@ -118,7 +131,7 @@ class ReleasedPeersFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"75dae59c", "590dd1c4"})
+    @ValueSource(strings = {"75dae59c", "590dd1c4", "67242f7f"})
     void opensTheLastEntryAndTheLockOfPeriodicMode(String commit) {
         Path stored = Path.of("src/test/resources/released", commit, "stored");
         Path peersFile = stored.resolve("peers/etcd-peers");
@@ -129,6 +142,24 @@ class ReleasedPeersFilesTest {
                 Optional.of(12L),
                 new EntryFile(peersFile, data.files()).read(identity).map(StoppedData.Noted::entry));
         assertEquals(PeriodicLock.State.RELEASED, PeriodicLock.beside(peersFile).state());
+    }
+
+    @Test
+    void opensTheTimeOfAConfirmedRestore() {
+        var file = new ConfirmationFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
+
+        assertTrue(file.isRecent(Instant.parse("2027-01-02T02:04:37Z")));
+        assertFalse(file.isRecent(Instant.parse("2027-01-02T03:04:37Z")));
+    }
+
+    @Test
+    void opensTheInstanceOfAMemberWithACustomName() {
+        var file = new PlacementFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
+        var member = new DataDirectory.Identity(
+                MemberId.parseHex("c9a6ff11df16bc5"), ClusterId.parseHex("4e42078891123d7f"));
+        var place = new Placements.Place(new InstanceId("i-00000001"), Address.parse("127.150.3.1"));
+
+        assertEquals(new Placements(Map.of(member, place)), file.read());
     }
 
     private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {
