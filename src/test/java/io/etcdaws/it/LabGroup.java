@@ -5,6 +5,7 @@ import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
+import io.etcdaws.sandbox.aws.SubnetType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,8 +51,19 @@ public final class LabGroup {
 
     private LabNode addNode(CloudInstance instance) {
         LabNode node = nodeOf(instance, instance.id());
+        if (cloud.subnet().hasIpv6()) {
+            node.listenAtIpv6(instance.ipv6Address());
+        }
         nodes.add(node);
         return node;
+    }
+
+    /** Gives all instances, also later ones, an IPv6 address at which their etcd listens. etcd-aws is not told. Requires root. */
+    public LabGroup withIpv6(SubnetType subnet) {
+        cloud.setSubnet(subnet);
+        nodes.forEach(
+                node -> node.listenAtIpv6(cloud.find(node.id()).orElseThrow().ipv6Address()));
+        return this;
     }
 
     /** A machine in the group's network that AWS does not list. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -36,6 +37,7 @@ public final class LabNode {
     private final List<String> etcdFlags;
     private final Map<String, String> variables = new LinkedHashMap<>();
     private volatile List<String> program = Tools.runJar();
+    private Optional<String> ipv6Address = Optional.empty();
     private String clientScheme = "http";
     private String peerScheme = "http";
     private int clientPort = 2379;
@@ -74,12 +76,27 @@ public final class LabNode {
         return address;
     }
 
-    private String clientUrl() {
-        return clientScheme + "://" + address + ":" + clientPort;
+    /** Adds an address to the loopback interface until {@link #close}. The harness still reaches the node at {@link #address}. */
+    void listenAtIpv6(String added) {
+        Processes.run("ip -6 address replace " + added + "/128 dev lo nodad");
+        ipv6Address = Optional.of(added);
+    }
+
+    /** The address in etcd's URLs, without brackets. */
+    public String etcdAddress() {
+        return ipv6Address.orElse(address);
+    }
+
+    private String host() {
+        return ipv6Address.map(it -> "[" + it + "]").orElse(address);
+    }
+
+    public String clientUrl() {
+        return clientScheme + "://" + host() + ":" + clientPort;
     }
 
     public String peerUrl() {
-        return peerScheme + "://" + address + ":" + peerPort;
+        return peerScheme + "://" + host() + ":" + peerPort;
     }
 
     /** A client URL for the harness alone, which needs no certificate. */
@@ -322,5 +339,6 @@ public final class LabNode {
     public void close() {
         machine.powerOff();
         Firewall.heal(this);
+        ipv6Address.ifPresent(it -> Processes.shell("ip -6 address delete " + it + "/128 dev lo"));
     }
 }

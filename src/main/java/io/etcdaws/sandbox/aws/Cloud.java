@@ -55,6 +55,7 @@ public final class Cloud {
 
     private Duration terminateTimeout = HOOK_TIMEOUT;
     private Set<String> disruptedZones = Set.of();
+    private SubnetType subnet = SubnetType.IPV4_ONLY;
     private boolean hooks = true;
     private boolean refreshing;
     private int desired;
@@ -128,6 +129,14 @@ public final class Cloud {
 
     synchronized Set<String> disruptedZones() {
         return disruptedZones;
+    }
+
+    public synchronized void setSubnet(SubnetType type) {
+        subnet = type;
+    }
+
+    public synchronized SubnetType subnet() {
+        return subnet;
     }
 
     /** Adds or removes both lifecycle hooks. */

@@ -42,6 +42,11 @@ public record CloudInstance(
         return String.format("i-%08x", number);
     }
 
+    /** The address in a subnet with IPv6. It ends with the digits of the IPv4 address, as in {@code fd00::77:0:1}. */
+    public String ipv6Address() {
+        return "fd00::" + address.substring(address.indexOf('.') + 1).replace('.', ':');
+    }
+
     boolean runs() {
         return state.equals(RUNNING);
     }

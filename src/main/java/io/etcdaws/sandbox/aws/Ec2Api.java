@@ -8,9 +8,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import java.util.function.Function;
 
 /** The EC2 API, version 2016-11-15, as far as etcd-aws needs it. */
 record Ec2Api(Cloud cloud) {
@@ -19,12 +17,6 @@ record Ec2Api(Cloud cloud) {
     private static final DateTimeFormatter REASON = DateTimeFormatter.ofPattern(
                     "'User initiated ('uuuu-MM-dd HH:mm:ss 'GMT)'")
             .withZone(ZoneOffset.UTC);
-
-    private static final Map<String, Function<CloudInstance, String>> FILTERS = Map.of(
-            "instance-id",
-            CloudInstance::id,
-            "network-interface.addresses.private-ip-address",
-            instance -> instance.over() ? "" : instance.address());
 
     String answer(QueryCall query) {
         if (!query.action().equals("DescribeInstances")) {
@@ -64,21 +56,43 @@ record Ec2Api(Cloud cloud) {
                         () -> new Refusal("InvalidInstanceID.NotFound", "The instance ID '" + id + "' does not exist"));
     }
 
-    private static boolean passes(CloudInstance instance, QueryCall filter) {
+    private boolean passes(CloudInstance instance, QueryCall filter) {
         String name = filter.required("Name");
-        Function<CloudInstance, String> value = FILTERS.get(name);
-        if (value == null) {
-            throw new Refusal("InvalidParameterValue", "The filter '" + name + "' is invalid");
-        }
-        return filter.texts("Value").contains(value.apply(instance));
+        String value = switch (name) {
+            case "instance-id" -> instance.id();
+            case "network-interface.addresses.private-ip-address" -> hasIpv4(instance) ? instance.address() : "";
+            case "network-interface.ipv6-addresses.ipv6-address" -> hasIpv6(instance) ? instance.ipv6Address() : "";
+            default -> throw new Refusal("InvalidParameterValue", "The filter '" + name + "' is invalid");
+        };
+        return filter.texts("Value").contains(value);
     }
 
-    private static String instance(CloudInstance instance) {
+    private boolean hasIpv4(CloudInstance instance) {
+        return !instance.over() && cloud.subnet().hasIpv4();
+    }
+
+    private boolean hasIpv6(CloudInstance instance) {
+        return !instance.over() && cloud.subnet().hasIpv6();
+    }
+
+    private String instance(CloudInstance instance) {
         return text("instanceId", instance.id())
                 + element("instanceState", text("name", instance.state()))
                 + text("reason", instance.endedAt().map(REASON::format).orElse(""))
                 + text("launchTime", instance.launchedAt().truncatedTo(ChronoUnit.SECONDS))
                 + element("placement", text("availabilityZone", instance.zone()))
-                + (instance.over() ? "" : text("vpcId", "vpc-00000001") + text("privateIpAddress", instance.address()));
+                + (instance.over() ? "" : text("vpcId", "vpc-00000001"))
+                + privateIpv4(instance)
+                + (hasIpv6(instance) ? element("networkInterfaceSet", element(ITEM, ipv6Interface(instance))) : "");
+    }
+
+    private String privateIpv4(CloudInstance instance) {
+        return hasIpv4(instance) ? text("privateIpAddress", instance.address()) : "";
+    }
+
+    private String ipv6Interface(CloudInstance instance) {
+        return element("attachment", text("deviceIndex", 0))
+                + privateIpv4(instance)
+                + element("ipv6AddressesSet", element(ITEM, text("ipv6Address", instance.ipv6Address())));
     }
 }

@@ -206,12 +206,15 @@ public final class EmulatedAws {
                 JsonObject document = new JsonObject();
                 document.addProperty("availabilityZone", instance.zone());
                 document.addProperty("instanceId", instance.id());
-                document.addProperty("privateIp", instance.address());
+                document.addProperty(
+                        "privateIp", cloud.subnet().hasIpv4() ? instance.address() : instance.ipv6Address());
                 document.addProperty("region", Cloud.REGION);
                 yield plain(200, document.toString());
             }
             case "/latest/meta-data/autoscaling/target-lifecycle-state" -> plain(200, instance.target());
             case "/latest/meta-data/instance-id" -> plain(200, instance.id());
+            case "/latest/meta-data/ipv6" ->
+                cloud.subnet().hasIpv6() ? plain(200, instance.ipv6Address()) : plain(404, "404 - Not Found");
             case "/latest/meta-data/placement/region" -> plain(200, Cloud.REGION);
             case "/latest/meta-data/services/domain" -> plain(200, "amazonaws.com");
             case ROLES -> plain(200, "node");
