@@ -25,13 +25,13 @@ final class Connections {
     private final ClientConnectionSettings settings;
     private final Credentials credentials;
     private final Deque<Connection> idle = new ArrayDeque<>();
-    private volatile Optional<String> token;
+    private final MemberTokens tokens;
     private boolean closed;
 
     Connections(ActorSystem<?> system, Credentials credentials) {
         this.system = system;
         this.credentials = credentials;
-        this.token = credentials.tokens().stream().findFirst();
+        this.tokens = new MemberTokens(credentials.tokens());
         this.builder = Http.get(system).connectionTo("localhost");
         ClientConnectionSettings defaults = ClientConnectionSettings.create(system.classicSystem());
         this.settings = defaults
@@ -81,28 +81,7 @@ final class Connections {
         idle.clear();
     }
 
-    /** The token that is sent with each call. */
-    Optional<String> token() {
-        return token;
-    }
-
-    void useToken(String accepted) {
-        token = Optional.of(accepted);
-    }
-
-    void forgetToken() {
-        token = Optional.empty();
-    }
-
-    /**
-     * Uses another token in place of one that a member refused; empty if there is none. While etcd's key for tokens is
-     * replaced, a member accepts either that of the old key or that of the new one.
-     */
-    Optional<String> replaceToken(Optional<String> refused) {
-        Optional<String> other = credentials.tokens().stream()
-                .filter(it -> !Optional.of(it).equals(refused))
-                .findFirst();
-        other.ifPresent(this::useToken);
-        return other;
+    MemberTokens tokens() {
+        return tokens;
     }
 }

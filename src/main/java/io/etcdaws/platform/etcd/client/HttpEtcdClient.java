@@ -74,7 +74,19 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
-        return ask(withMargin(deadline), it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer)).run());
+        return ask(withMargin(deadline), it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer)).run())
+                .thenApply(state -> {
+                    forgetOtherDialect(peer, state);
+                    return state;
+                });
+    }
+
+    /** Another etcd may serve at this address now, for example after an upgrade or a restore. */
+    private void forgetOtherDialect(Endpoint peer, PeerState state) {
+        if (state instanceof PeerState.Serving serving) {
+            dialects.computeIfPresent(
+                    peer.clientUrl(), (url, known) -> known.version().text().equals(serving.version()) ? known : null);
+        }
     }
 
     @Override
@@ -302,9 +314,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         if (!connections.credentials().tokens().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        // The token of one etcd makes another one wait for the index in it.
-        HttpEtcdClient apart = new HttpEtcdClient(connections.system(), settings, connections.credentials());
-        return apart.call(scratch, LONGEST_CALL, api -> v3(api, scratch).requireRoot())
+        return call(scratch, LONGEST_CALL, api -> v3(api, scratch).requireRoot())
                 .handle((done, failure) -> Optional.ofNullable(failure)
                         .map(EtcdException::of)
                         .filter(it -> it.kind() == Kind.DENIED)
@@ -321,7 +331,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return read(via, settings.changeTimeout(), request);
     }
 
-    private <T> CompletionStage<T> read(Endpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
+    <T> CompletionStage<T> read(Endpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
         return send(Purpose.QUESTION, via, deadline, api -> request.apply(v3(api, via)));
     }
 

@@ -37,8 +37,20 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     CompletionStage<PeerState> run() {
         ClientQuestion client = askClientPort();
         CompletionStage<ClusterInfo> peer = ifFailedOrLate(client.state(), peerPort::readClusterInfo);
-        return client.orElse(
-                failed -> Stages.branch(peer, info -> combine(failed, info), why -> completedFuture(failed.with(why))));
+        // A login needs a quorum, and the health check needs no login.
+        CompletableFuture<Boolean> lacksQuorum = conversation.login().isEmpty()
+                ? completedFuture(false)
+                : ifFailedOrLate(client.state(), clientPort::healthy)
+                        .handle((healthy, failure) -> failure == null && !healthy)
+                        .toCompletableFuture();
+        return client.orElse(failed -> Stages.branch(
+                peer,
+                info -> AuthenticatedGateway.isUnansweredLogin(failed.why())
+                                && lacksQuorum.getNow(false)
+                                && !info.forming()
+                        ? completedFuture(new HoldsData(info.cluster(), info.members(), info.clusterVersion()))
+                        : combine(failed, info),
+                why -> completedFuture(failed.with(why))));
     }
 
     private ClientQuestion askClientPort() {

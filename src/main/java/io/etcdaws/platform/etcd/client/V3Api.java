@@ -21,7 +21,6 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.Stages;
-import io.etcdaws.platform.etcd.credentials.Credentials.Login;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -33,8 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * etcd's v3 API through its JSON gateway.
@@ -175,7 +172,8 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
     CompletionStage<Boolean> requiresLogin() {
         EtcdJson anyKey = new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)).put("serializable", true);
         // In etcd 3.4, the gateway's own certificate names a user, who lacks the permission.
-        return post("/kv/range", anyKey, Optional.empty())
+        return gateway()
+                .postAnonymously("/kv/range", anyKey)
                 .thenApply(reply -> (!reply.ok() && Refusals.of(reply).kind() == EtcdException.Kind.DENIED)
                         || !reply.orRefusal().ok());
     }
@@ -290,62 +288,17 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
         return call(path, request).thenAccept(reply -> {});
     }
 
-    /** Logs in or takes another token if etcd requires it, and tries again. */
     private CompletionStage<HttpReply> call(String path, EtcdJson request) {
-        Optional<String> first = conversation.connections().token();
-        return post(path, request, first)
-                .thenCompose(reply -> {
-                    if (reply.ok() || !Refusals.asksForLogin(reply)) {
-                        return completedFuture(reply);
-                    }
-                    // Nothing was done, so a retry is safe. No login in advance, because it needs a quorum.
-                    if (conversation.login().isPresent()) {
-                        return logIn(conversation.login().get()).thenCompose(token -> post(path, request, token));
-                    }
-                    if (Refusals.needsTransaction(Refusals.of(reply))) {
-                        return completedFuture(reply); // The member has accepted this token's key.
-                    }
-                    Optional<String> other = conversation.connections().replaceToken(first);
-                    return other.isPresent() ? post(path, request, other) : completedFuture(reply);
-                })
-                .thenApply(HttpReply::orRefusal);
+        return gateway().call(path, request);
     }
 
-    /** A token for calls that do not go through the gateway, if there is one or a user to log in as. */
+    /** See {@link AuthenticatedGateway#token}. */
     CompletionStage<Optional<String>> token() {
-        if (conversation.login().isEmpty()) {
-            // After any call, the current token is one that this member accepts.
-            return conversation.connections().token().isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : requireRoot()
-                            .handle((reply, failure) ->
-                                    conversation.connections().token());
-        }
-        return logIn(conversation.login().get()).exceptionally(failure -> {
-            // Without quorum nobody can log in, but a member still accepts a token that it knows.
-            return Optional.of(conversation.connections().token().orElseThrow(() -> EtcdException.of(failure)));
-        });
+        return gateway().token();
     }
 
-    /** Empty if authentication is off. etcd 3.4 then refuses the token of an earlier login. */
-    private CompletionStage<Optional<String>> logIn(Login as) {
-        EtcdJson request = new EtcdJson().put("name", as.username()).put("password", as.password());
-        return post("/auth/authenticate", request, Optional.empty()).thenApply(reply -> {
-            if (Refusals.isAuthenticationOff(reply)) {
-                conversation.connections().forgetToken();
-                return Optional.empty();
-            }
-            String token = reply.orRefusal().json().text("token");
-            conversation.connections().useToken(token);
-            return Optional.of(token);
-        });
-    }
-
-    private CompletionStage<HttpReply> post(String path, EtcdJson body, Optional<String> token) {
-        HttpRequest request = body.asBodyOf(HttpRequest.POST(dialect.prefix() + path));
-        // etcd rejects a token with "Bearer" before it.
-        Optional<RawHeader> header = token.map(text -> RawHeader.create("Authorization", text));
-        return conversation.send(baseUrl, header.map(request::addHeader).orElse(request));
+    private AuthenticatedGateway gateway() {
+        return new AuthenticatedGateway(conversation, baseUrl, dialect.prefix());
     }
 
     private static String base64(String text) {

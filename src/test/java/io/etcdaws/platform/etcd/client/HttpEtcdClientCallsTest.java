@@ -36,8 +36,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -222,6 +224,88 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         assertFails(Kind.DENIED, addVoter());
         clientPort.on(LOG_IN, json(200, "{\"token\":\"second\"}"));
         await(addVoter());
+    }
+
+    private static Answer login(int cluster, String token) {
+        return json(200, "{\"header\":{\"cluster_id\":\"" + cluster + "\"},\"token\":\"" + token + "\"}");
+    }
+
+    private void logInToTheFirstCluster() {
+        requireToken("old.900", NO_USER).on(LOG_IN, login(1, "old.900"));
+        usePassword();
+        await(addVoter());
+    }
+
+    @Test
+    void repeatsARequestThatHangsWithTheTokenOfAnEarlierCluster() {
+        logInToTheFirstCluster();
+        requireToken("restored.5", HANG).on(LOG_IN, login(2, "restored.5"));
+        await(addVoter());
+        await(addVoter());
+        assertEquals(2, asked(LOG_IN).size());
+    }
+
+    @Test
+    void doesNotRepeatASlowChangeInTheSameCluster() {
+        logInToTheFirstCluster();
+        int before = asked(ADD).size();
+        // The change is answered only after the second login.
+        CompletableFuture<Answer> slow = new CompletableFuture<>();
+        clientPort.on(ADD, request -> slow.join()).on(LOG_IN, login(1, "old.901"));
+        CompletionStage<List<Member>> added = addVoter();
+        Awaitility.await().until(() -> {
+            await(client.status(endpoint));
+            return clientPort.requests().stream()
+                    .anyMatch(it -> it.header("authorization").equals(Optional.of("old.901")));
+        });
+        slow.complete(MEMBERS);
+        await(added);
+        assertEquals(before + 1, asked(ADD).size());
+    }
+
+    @Test
+    void keepsItsTokenWhileNobodyCanLogIn() {
+        logInToTheFirstCluster();
+        clientPort.on(LIST, HANG).on(LOG_IN, HANG);
+        assertFails(Kind.TIMED_OUT, client.read(endpoint, BRIEF, api -> api.members(true)));
+        await(addVoter());
+    }
+
+    @Test
+    void sendsTheTokenOfALoginToNoOtherMember() {
+        logInToTheFirstCluster();
+        serving(peerPort, "3.5.30");
+        await(client.status(at(peerPort.port(), peerPort.port())));
+        assertEquals(
+                List.of(),
+                peerPort.requests().stream()
+                        .flatMap(it -> it.header("authorization").stream())
+                        .toList());
+    }
+
+    @Test
+    void getsANewTokenForALearnerFromAnotherMember() {
+        logInToTheFirstCluster();
+        clientPort.on(LOG_IN, login(1, "later.950"));
+        serving(peerPort, "3.5.30")
+                .on(LOG_IN, error35(503, 14, "etcdserver: rpc not supported for learner"))
+                .on(
+                        LIST,
+                        request -> request.header("authorization").equals(Optional.of("later.950"))
+                                ? MEMBERS
+                                : INVALID_TOKEN);
+        assertFalse(await(client.members(at(peerPort.port(), peerPort.port()), false))
+                .members()
+                .isEmpty());
+    }
+
+    @Test
+    void learnsFromAProbeThatAMemberRunsAnotherVersion() {
+        serving(clientPort, "3.5.16");
+        assertTrue(await(client.members(endpoint, true)).quorumRead());
+        serving(clientPort, "3.4.23");
+        assertServing();
+        assertFalse(await(client.members(endpoint, true)).quorumRead());
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdSettings.ApiChoice;
+import io.etcdaws.platform.etcd.credentials.Credentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -117,6 +118,22 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertEquals(ClusterId.parseHex(Transcripts.HEX_CLUSTER), forming.cluster());
         assertEquals("17076653386407511093", forming.members().get(1).id().toDecimal());
         assertRejected(await(seen.get(4).get(4)), "client port cannot be reached");
+    }
+
+    /** Without the evidence of the health check, the login may only be slow. */
+    @ParameterizedTest
+    @CsvSource({"false, HoldsData", "true, Silent"})
+    void aMemberThatCannotAnswerALoginHasNoQuorumIfItIsUnhealthy(boolean healthy, String state) {
+        serving(clientPort, "3.5.30")
+                .on(STATUS, Transcripts.error35(400, 3, "etcdserver: user name is empty"))
+                .on("POST /v3/auth/authenticate", HANG)
+                .on("GET /health", healthy ? Transcripts.HEALTH_35 : Transcripts.NO_LEADER_35);
+        peerPort(peerPort, "3.5.0");
+        client.use(Credentials.withoutTls(Optional.of(new Credentials.Login("root", "secret")), List.of()));
+
+        assertEquals(
+                state,
+                await(client.probe(endpoint, BRIEF.multipliedBy(2))).getClass().getSimpleName());
     }
 
     /** Drops new connections like a firewall, because its backlog is full. */
