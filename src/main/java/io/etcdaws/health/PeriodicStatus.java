@@ -41,7 +41,7 @@ public record PeriodicStatus(
         return Optional.ofNullable(recording)
                 .map(told -> new RecordingHealth(
                         settings.changes().interval().orElse(Duration.ZERO),
-                        Optional.of(Duration.ofSeconds(told.behindSeconds())),
+                        told.stale() ? Optional.empty() : Optional.of(Duration.ofSeconds(told.behindSeconds())),
                         Optional.ofNullable(told.failure())
                                 .map(it -> new RecorderState.Failure(it.reason(), Duration.ofSeconds(it.seconds()))),
                         restorable(told)));

@@ -128,7 +128,8 @@ function drawBackup(recording, now) {
   set($("backup"), { hidden: !recording });
   if (!recording) return;
   const all = stretches(recording, now);
-  const behind = recording.behindSeconds > 0 ? `The backup is ${duration(1000 * recording.behindSeconds)} behind.` : "No change is waiting to be saved.";
+  const known = recording.behindSeconds > 0 ? `The backup is ${duration(1000 * recording.behindSeconds)} behind.` : "No change is waiting to be saved.";
+  const behind = recording.stale ? "This node cannot tell whether changes are waiting, because its etcd does not answer." : known;
   setText($("behind"), all.length > 0 ? behind : recording.spans ? "Nothing yet: there is no snapshot." : "The store has not been read yet.");
   set($("bar"), { hidden: all.length === 0 });
   list($("bar"), () => document.createElement("div"), all, (stretch) => stretch.id, (element, stretch) => {

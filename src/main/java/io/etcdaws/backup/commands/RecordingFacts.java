@@ -14,16 +14,18 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpChangeSource;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Finds out for a command how far the backup of a cluster is behind, and what can be restored. Without an observation, it only asks the store. */
 public record RecordingFacts(
@@ -52,15 +54,17 @@ public record RecordingFacts(
                 && seen.isPresent()
                 && seen.get().ownEtcd() instanceof Serving own
                 && own.cluster().equals(cluster);
+        // First, so that later changes do not count as missing.
+        OptionalLong ofMember = interval.isPresent() ? revisionOfMember(cluster) : OptionalLong.empty();
         Optional<RecordingHealth> told = recordable ? ofPeriodicMode.get() : Optional.empty();
-        // Before the listing, so that later changes do not count as missing.
-        OptionalLong ofMember =
-                interval.isPresent() && told.isEmpty() ? revisionOfMember(cluster) : OptionalLong.empty();
         if (told.isEmpty() && !snapshots.changesOf(cluster).exist()) {
             return Optional.empty();
         }
-        if (since.isPresent() && told.flatMap(RecordingHealth::restorable).isPresent()) {
-            return told;
+        // A recorder without a fresh revision has not looked into the store either.
+        if (since.isPresent()
+                && told.filter(it -> it.behind().isPresent() && it.restorable().isPresent())
+                        .isPresent()) {
+            return told.map(it -> it.comparedWith(ofMember, Instant.now()));
         }
         StoredHistory history = since.isPresent()
                 ? StoredHistory.since(since.get(), snapshots)
@@ -68,25 +72,28 @@ public record RecordingFacts(
         Restorable restorable = history.restorable(List.of())
                 .withSuspect(snapshots.changesOf(cluster).suspectBetween(0, Long.MAX_VALUE));
         Duration every = interval.orElse(Duration.ZERO);
-        return Optional.of(
-                told.map(it -> new RecordingHealth(every, it.behind(), it.failure(), Optional.of(restorable)))
-                        .orElseGet(() -> RecordingHealth.estimate(every, restorable, ofMember, Instant.now())));
+        return Optional.of(new RecordingHealth(
+                        every,
+                        told.flatMap(RecordingHealth::behind),
+                        told.flatMap(RecordingHealth::failure),
+                        Optional.of(restorable))
+                .comparedWith(ofMember, Instant.now()));
     }
 
-    /** Of this node's member, or else of another one. */
+    /** Asks the member with the longest log, because this node's member may be isolated. */
     private OptionalLong revisionOfMember(ClusterId cluster) throws CredentialsException {
-        Optional<Address> address =
-                seen.flatMap(it -> Stream.concat(Stream.of(it.self().address()), it.peers().keySet().stream())
-                        .filter(peer -> it.peers().get(peer) instanceof Serving serving
-                                && serving.cluster().equals(cluster))
-                        .findFirst());
+        Optional<Address> address = seen.flatMap(it -> it.peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof Serving serving
+                        && serving.cluster().equals(cluster))
+                .max(Comparator.comparingLong(peer -> ((Serving) peer.getValue()).index()))
+                .map(Map.Entry::getKey));
         if (address.isEmpty()) {
             return OptionalLong.empty();
         }
         try {
             Endpoint member = access.endpoint(address.get());
-            return OptionalLong.of(
-                    new HttpChangeSource(access.client(), member).position().revision());
+            ChangeSource.Position position = new HttpChangeSource(access.client(), member).position();
+            return position.cluster().equals(cluster) ? OptionalLong.of(position.revision()) : OptionalLong.empty();
         } catch (EtcdException e) {
             return OptionalLong.empty();
         }

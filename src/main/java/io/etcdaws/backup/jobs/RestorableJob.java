@@ -28,21 +28,36 @@ public record RestorableJob(BackupParts parts) implements BackupJob<RestorableJo
     /** A day has fewer. More files are read less often, so that the work does not grow with the retention. */
     private static final int FILES_PER_FULL_READ = 20_000;
 
-    /** Stands in for the first report, so that a recorder which never makes one is noticed. */
-    private static final RecorderState NO_REPORT =
-            new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
-
     /** Empty until this node's member has served. */
     public record State(Optional<Heard> heard, Optional<Read> read, Optional<RecordingHealth> health) {}
 
     /** The recorder's last report about a cluster. */
-    record Heard(ClusterId cluster, Instant at, RecorderState report, Optional<ChangeFile> lastGap) {
+    record Heard(Instant at, RecorderState report, Optional<ChangeFile> lastGap) {
+        /** Stands in for the first report, so that a recorder which never makes one is noticed. It has no fresh revision. */
+        static Heard nothing(ClusterId cluster, Instant now) {
+            return new Heard(
+                    now,
+                    new RecorderState(
+                            cluster,
+                            false,
+                            Optional.empty(),
+                            Duration.ZERO,
+                            RecordingHealth.UNTIL_STALE,
+                            Optional.empty(),
+                            Optional.empty()),
+                    Optional.empty());
+        }
+
+        ClusterId cluster() {
+            return report.cluster();
+        }
+
         Heard then(Instant when, RecorderState next) {
             Optional<ChangeFile> gap = next.newest()
                     .filter(ChangeFile::gap)
                     .or(() -> next.lost().filter(any -> !next.lost().equals(report.lost())))
                     .or(() -> lastGap);
-            return new Heard(cluster, when, next, gap);
+            return new Heard(when, next, gap);
         }
 
         List<ChangeFile> files() {
@@ -73,7 +88,7 @@ public record RestorableJob(BackupParts parts) implements BackupJob<RestorableJo
         Optional<Heard> known = state.heard();
         if (occasion.seen().ownEtcd() instanceof PeerState.Serving own
                 && known.filter(it -> it.cluster().equals(own.cluster())).isEmpty()) {
-            known = Optional.of(new Heard(own.cluster(), occasion.now(), NO_REPORT, Optional.empty()));
+            known = Optional.of(Heard.nothing(own.cluster(), occasion.now()));
         }
         if (known.isEmpty() || changesInterval().isEmpty()) {
             return state;
@@ -81,7 +96,9 @@ public record RestorableJob(BackupParts parts) implements BackupJob<RestorableJo
         Heard last = known.get();
         Heard heard = occasion.stateOf(RecordJob.State.class)
                 .filter(step -> !step.at().isBefore(last.at()))
-                .flatMap(step -> step.recorder().map(report -> last.then(step.at(), report)))
+                .flatMap(step -> step.recorder()
+                        .filter(report -> report.cluster().equals(last.cluster()))
+                        .map(report -> last.then(step.at(), report)))
                 .orElse(last);
         Optional<Read> read = state.read().filter(it -> it.before().cluster().equals(heard.cluster()));
         RecordingHealth health = RecordingHealth.of(

@@ -61,6 +61,7 @@ public final class ClusterRecorder {
     private Duration behind = Duration.ZERO;
 
     // On the monotonic clock.
+    private Instant revisionToldAt;
     private Instant nextSave = Instant.MIN;
     private Instant nextUserCheck = Instant.MIN;
     private Instant nextLossCheck = Instant.MIN;
@@ -69,6 +70,7 @@ public final class ClusterRecorder {
     public ClusterRecorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
         this.cluster = cluster;
         this.parts = parts;
+        this.revisionToldAt = parts.monotonic().instant();
         this.revisionTimes = new RevisionTimes(parts.monotonic());
         this.times = new Timekeeper(snapshots, revisionTimes, parts.clock(), parts.monotonic());
         this.hashes = new Hashes(parts.monotonic());
@@ -88,7 +90,13 @@ public final class ClusterRecorder {
     public RecorderState state(Optional<RecorderState.Failure> failure) {
         boolean isCurrent = recording.isPresent() || failure.isPresent();
         return new RecorderState(
-                recording.isPresent(), saved.newest(), isCurrent ? unsavedFor() : behind, failure, saved.lost());
+                cluster,
+                recording.isPresent(),
+                saved.newest(),
+                isCurrent ? unsavedFor() : behind,
+                Duration.between(revisionToldAt, parts.monotonic().instant()),
+                failure,
+                saved.lost());
     }
 
     /** Whether the store has refused a file, and not taken it since. */
@@ -153,6 +161,7 @@ public final class ClusterRecorder {
     /** Begins, continues or ends the recording. */
     public void proceed(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
         revisionTimes.saw(ofMember);
+        revisionToldAt = parts.monotonic().instant();
         if (recording.isPresent()) {
             supervise(recording.get(), member, ofMember, turn);
         }

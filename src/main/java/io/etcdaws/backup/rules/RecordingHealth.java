@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * How far the backup of a cluster is behind, and what can be restored from it.
  *
  * @param interval how often the changes should be saved
- * @param behind how long the cluster has had a change that the store lacks; empty if no member tells
+ * @param behind how long the cluster has had a change that the store lacks; empty without a fresh revision from a member
  * @param restorable empty until the store has been read
  */
 public record RecordingHealth(
@@ -24,16 +24,23 @@ public record RecordingHealth(
         Optional<RecorderState.Failure> failure,
         Optional<Restorable> restorable) {
     /** The recorder reports every 2 s, unless it waits. */
-    private static final Duration UNTIL_STALE = Duration.ofSeconds(10);
+    public static final Duration UNTIL_STALE = Duration.ofSeconds(10);
 
     /** Covers a takeover, and a few failed requests. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The age of a change that a working recorder has not counted yet. */
+    private static final Duration JUST_NOW = Duration.ofSeconds(1);
 
     /** From the recorder's last report, which is that old. */
     public static RecordingHealth of(
             Duration interval, RecorderState state, Duration age, Optional<Restorable> restorable) {
         if (age.compareTo(UNTIL_STALE) <= 0) {
-            return new RecordingHealth(interval, Optional.of(state.behind()), state.failure(), restorable);
+            // Other nodes record while this member does not answer, so that alone is no failure.
+            boolean isKnown = state.revisionAge().compareTo(UNTIL_STALE) < 0
+                    || (state.failure().isPresent() && !state.behind().isZero());
+            return new RecordingHealth(
+                    interval, isKnown ? Optional.of(state.behind()) : Optional.empty(), state.failure(), restorable);
         }
         RecorderState.Failure failure = state.failure()
                 .map(it -> new RecorderState.Failure(it.reason(), it.lasting().plus(age)))
@@ -41,15 +48,19 @@ public record RecordingHealth(
         return new RecordingHealth(interval, Optional.of(state.behind().plus(age)), Optional.of(failure), restorable);
     }
 
-    /** Without a recorder to ask. The first change that the store lacks is at most as old as the last one that it has. */
-    public static RecordingHealth estimate(
-            Duration interval, Restorable restorable, OptionalLong ofMember, Instant now) {
-        Optional<Duration> behind = restorable
-                .last()
-                .filter(span -> ofMember.isPresent())
-                .map(span ->
-                        span.lastRevision() < ofMember.getAsLong() ? Duration.between(span.to(), now) : Duration.ZERO);
-        return new RecordingHealth(interval, behind, Optional.empty(), Optional.of(restorable));
+    /**
+     * Corrects this with the revision that a member has just told, if any. The backup is only current if it has that revision. Without
+     * a recorder's figure, the first change that the store lacks is at most as old as the last one that it has.
+     */
+    public RecordingHealth comparedWith(OptionalLong ofMember, Instant now) {
+        Optional<Restorable.Span> last = restorable.flatMap(Restorable::last);
+        Optional<Duration> corrected = behind.filter(it -> !it.isZero());
+        if (corrected.isEmpty() && ofMember.isPresent() && last.isPresent()) {
+            Duration atMost = Duration.between(last.get().to(), now);
+            Duration waiting = behind.isPresent() || atMost.compareTo(JUST_NOW) < 0 ? JUST_NOW : atMost;
+            corrected = Optional.of(last.get().lastRevision() < ofMember.getAsLong() ? waiting : Duration.ZERO);
+        }
+        return new RecordingHealth(interval, corrected, failure, restorable);
     }
 
     /** What an operator should do about it, if anything. */

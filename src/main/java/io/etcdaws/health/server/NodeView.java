@@ -33,6 +33,7 @@ final class NodeView {
     static RecordingView recording(RecordingHealth health) {
         return new RecordingView(
                 health.behind().orElse(Duration.ZERO).toSeconds(),
+                health.behind().isEmpty(),
                 health.failure()
                         .map(it -> new RecordingView.Failure(
                                 it.reason(), it.lasting().toSeconds()))

@@ -9,6 +9,7 @@ import io.etcdaws.backup.changes.FetchedChangesTest;
 import io.etcdaws.backup.changes.Overflow;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
 import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Agreement;
@@ -424,6 +425,18 @@ class RecordJobTest {
         cluster.idle(4);
 
         assertEquals(List.of(1L, far), cluster.snapshotRevisions());
+    }
+
+    @Test
+    void saysHowLongItsMemberHasNotToldItsRevision() {
+        Program program = cluster.start("a");
+        cluster.idle(20);
+        assertTrue(program.state.revisionAge().compareTo(RecordingHealth.UNTIL_STALE) < 0);
+
+        etcd.isDown = true;
+        cluster.idle(20);
+
+        assertTrue(program.state.revisionAge().compareTo(RecordingHealth.UNTIL_STALE) > 0);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -53,8 +54,14 @@ final class RecordingCluster implements AutoCloseable {
         int roundsWanted;
         final JobBench jobs = new JobBench(clock);
         Agreement agreement = Agreement.UNKNOWN;
-        RecorderState state =
-                new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
+        RecorderState state = new RecorderState(
+                new ClusterId(0),
+                false,
+                Optional.empty(),
+                Duration.ZERO,
+                Duration.ZERO,
+                Optional.empty(),
+                Optional.empty());
         private Instant nextStep = clock.instant();
 
         private Program(String node) {

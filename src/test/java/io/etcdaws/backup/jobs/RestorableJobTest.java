@@ -45,7 +45,16 @@ class RestorableJobTest {
     }
 
     private void reportAfter(long seconds, ChangeFile newest) {
-        after(seconds, new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty(), Optional.empty()));
+        after(
+                seconds,
+                new RecorderState(
+                        cluster,
+                        true,
+                        Optional.of(newest),
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private RecordingHealth health() {
@@ -109,7 +118,8 @@ class RestorableJobTest {
         reportAfter(300, newest);
         store.files.keySet().removeIf(name -> name.contains("_21_"));
         Optional<ChangeFile> lost = Optional.of(new ChangeFile(21, 30, clock.instant(), 0, true));
-        RecorderState report = new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty(), lost);
+        RecorderState report = new RecorderState(
+                cluster, true, Optional.of(newest), Duration.ZERO, Duration.ZERO, Optional.empty(), lost);
 
         after(2, report);
         assertEquals(List.of("10-20"), spans());
@@ -119,6 +129,24 @@ class RestorableJobTest {
         snapshot(30);
         after(15, report);
         assertEquals(List.of("10-20", "30-30"), spans());
+        assertEquals(Optional.empty(), health().condition());
+    }
+
+    @Test
+    void ignoresAReportAboutTheClusterBeforeARestore() {
+        ChangeFile gap = new ChangeFile(21, 30, clock.instant(), 0, true);
+        after(
+                2,
+                new RecorderState(
+                        new ClusterId(7),
+                        true,
+                        Optional.of(gap),
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        Optional.empty(),
+                        Optional.empty()));
+
+        assertEquals(Optional.empty(), health().behind());
         assertEquals(Optional.empty(), health().condition());
     }
 

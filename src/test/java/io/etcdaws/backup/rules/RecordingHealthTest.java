@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,8 +34,7 @@ class RecordingHealthTest {
         Optional<RecorderState.Failure> failure = Optional.of(
                         new RecorderState.Failure("denied", Duration.ofSeconds(failing)))
                 .filter(it -> failing > 0);
-        RecorderState state =
-                new RecorderState(true, Optional.empty(), Duration.ofSeconds(behind), failure, Optional.empty());
+        RecorderState state = report(behind, 0, failure);
 
         RecordingHealth health = RecordingHealth.of(INTERVAL, state, Duration.ofSeconds(age), Optional.empty());
 
@@ -43,8 +44,8 @@ class RecordingHealthTest {
 
     @Test
     void aGapNeedsAttentionUntilASnapshotEndsItAndIsShownAfterThat() {
-        RecordingHealth open = RecordingHealth.estimate(
-                INTERVAL, new Restorable(List.of(SPAN), true), OptionalLong.empty(), SPAN.to());
+        RecordingHealth open = new RecordingHealth(
+                INTERVAL, Optional.empty(), Optional.empty(), Optional.of(new Restorable(List.of(SPAN), true)));
         RecordingHealth ended = Samples.recording(Duration.ZERO);
 
         assertEquals(Optional.of(Condition.Kind.RECORDING_GAP), open.condition().map(Condition::kind));
@@ -52,15 +53,51 @@ class RecordingHealthTest {
         assertTrue(ended.summary().contains("after a gap"), ended.summary());
     }
 
-    @ParameterizedTest
-    @CsvSource({"50, 0", "51, 3600"})
-    void withoutARecorderOnlyAClusterWithLaterChangesIsBehind(long ofMember, long seconds) {
-        RecordingHealth health = RecordingHealth.estimate(
-                INTERVAL,
-                new Restorable(List.of(SPAN), false),
-                OptionalLong.of(ofMember),
-                SPAN.to().plusSeconds(3600));
+    private static RecorderState report(int behind, int revisionAge, Optional<RecorderState.Failure> failure) {
+        return new RecorderState(
+                new ClusterId(1),
+                true,
+                Optional.empty(),
+                Duration.ofSeconds(behind),
+                Duration.ofSeconds(revisionAge),
+                failure,
+                Optional.empty());
+    }
 
-        assertEquals(Optional.of(Duration.ofSeconds(seconds)), health.behind());
+    @ParameterizedTest
+    @CsvSource({"0, 9, 0", "0, 10,", "3, 3600,"})
+    void aRecorderWithoutAFreshRevisionDoesNotKnowHowFarItIsBehind(int behind, int revisionAge, @Nullable Long shown) {
+        RecordingHealth health = RecordingHealth.of(
+                INTERVAL, report(behind, revisionAge, Optional.empty()), Duration.ZERO, Optional.empty());
+
+        assertEquals(seconds(shown), health.behind());
+        assertEquals(Optional.empty(), health.condition());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # the recorder says | the member's revision | behind
+                                | 50                    | 0
+                                | 51                    | 3600
+                                |                       |
+            0                   | 50                    | 0
+            0                   | 51                    | 1
+            0                   |                       |
+            4                   | 51                    | 4
+            4                   |                       | 4
+            """)
+    void theBackupIsOnlyCurrentIfItHasTheRevisionThatAMemberHasJustTold(
+            @Nullable Long told, @Nullable Long ofMember, @Nullable Long behind) {
+        RecordingHealth health = new RecordingHealth(
+                        INTERVAL, seconds(told), Optional.empty(), Optional.of(new Restorable(List.of(SPAN), false)))
+                .comparedWith(
+                        ofMember == null ? OptionalLong.empty() : OptionalLong.of(ofMember),
+                        SPAN.to().plusSeconds(3600));
+
+        assertEquals(seconds(behind), health.behind());
+    }
+
+    private static Optional<Duration> seconds(@Nullable Long number) {
+        return Optional.ofNullable(number).map(Duration::ofSeconds);
     }
 }
