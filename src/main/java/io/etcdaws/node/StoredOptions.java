@@ -1,9 +1,12 @@
 package io.etcdaws.node;
 
+import io.etcdaws.node.rules.setup.EnvironmentLines;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The options of the last run of {@code setup}. Its file has one word on each line. */
 public record StoredOptions(List<String> words) {
@@ -12,6 +15,19 @@ public record StoredOptions(List<String> words) {
     /** Empty if setup has not run on this machine. */
     public static Optional<StoredOptions> read(Machine machine) throws IOException {
         return machine.read(FILE).map(text -> new StoredOptions(text.lines().toList()));
+    }
+
+    /** The value that setup gave the first of these variables of etcd-aws. Empty also if this user cannot read the options. */
+    public static Optional<String> setting(Machine machine, String... variables) throws IOException {
+        List<String> assignments = Files.isReadable(machine.path(FILE))
+                ? read(machine).map(it -> it.values("--set")).orElse(List.of())
+                : List.of();
+        return Stream.of(variables)
+                .flatMap(name -> assignments.stream()
+                        .filter(it -> it.startsWith(name + "="))
+                        .map(it -> EnvironmentLines.withoutOwnQuotes(it.substring(name.length() + 1))))
+                .filter(value -> !value.isEmpty())
+                .findFirst();
     }
 
     /** Of an option such as {@code --tls-name}. */

@@ -1,6 +1,7 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.Machine;
+import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.http.DirectHttp;
@@ -11,7 +12,16 @@ import java.util.Set;
 
 /** Calls the etcd of this node, with the files that were read. */
 public record LocalEtcd(Installed node, String endpoint) {
-    public static final String ENDPOINT = "127.0.0.1:2379";
+    /** The host and port at which setup has made this node's etcd answer HTTP. */
+    public static String endpointOn(Machine machine) throws IOException {
+        return "127.0.0.1:"
+                + StoredOptions.setting(
+                                machine,
+                                "ETCD_AWS_ETCD_CLIENT_HTTP_PORT",
+                                "ETCD_AWS_ETCD_CLIENT_PORT",
+                                "ETCD_CLIENT_PORT")
+                        .orElse("2379");
+    }
 
     /** The page {@code /version}, or a text without versions if etcd does not answer. */
     public static String versions(Machine machine, String endpoint, boolean tls) throws IOException {

@@ -3,6 +3,7 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
+import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.Installed;
@@ -112,9 +113,12 @@ public final class NodeCertificates {
         return plan.replacements().stream().map(it -> it.file().path()).toList();
     }
 
-    /** The source address of the default route. The destinations are reserved for documentation, and nothing is sent to them. */
+    /** The source address of the default route, in the family that etcd uses. The destinations are reserved for documentation, and nothing is sent to them. */
     private Optional<String> ownAddress() throws IOException {
-        for (String destination : List.of("192.0.2.1", "2001:db8::1")) {
+        boolean onlyIpv6 = StoredOptions.setting(machine, "ETCD_AWS_GROUP_IP_FAMILY")
+                .filter("ipv6"::equalsIgnoreCase)
+                .isPresent();
+        for (String destination : onlyIpv6 ? List.of("2001:db8::1") : List.of("192.0.2.1", "2001:db8::1")) {
             Matcher address = SOURCE_ADDRESS.matcher(machine.programs()
                     .run("ip", "-o", "route", "get", destination)
                     .output());

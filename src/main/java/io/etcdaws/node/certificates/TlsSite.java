@@ -9,16 +9,22 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Where certificates are managed.
- *
- * @param etcd the host and port of this node's etcd
- */
-public record TlsSite(Machine machine, Downloads downloads, InstantSource clock, String etcd) {
+/** Where certificates are managed. */
+public record TlsSite(Machine machine, Downloads downloads, InstantSource clock, EtcdLocator locator) {
+    /** Finds the host and port of a machine's etcd. */
+    public interface EtcdLocator {
+        String endpointOn(Machine machine) throws IOException;
+    }
+
     private static final String LAUNCHER = "/opt/etcd-aws/etcd-aws";
 
     public NodeCertificates certificates() {
         return new NodeCertificates(machine, downloads, clock);
+    }
+
+    /** The host and port of this node's etcd. */
+    String etcd() throws IOException {
+        return locator.endpointOn(machine);
     }
 
     Store store() {

@@ -94,7 +94,7 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
 
     @Override
     public String etcdVersions(Tls tls) throws IOException {
-        return LocalEtcd.versions(machine, LocalEtcd.ENDPOINT, tls.isOn());
+        return LocalEtcd.versions(machine, LocalEtcd.endpointOn(machine), tls.isOn());
     }
 
     @Override

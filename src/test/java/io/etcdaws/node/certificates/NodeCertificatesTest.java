@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Renews certificates from files. OpenSSL checks the results. */
@@ -103,6 +104,28 @@ class NodeCertificatesTest {
         assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslserver"));
         assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslclient"));
         assertEquals("", renew(balancer, "etcd.internal"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, 10.0.0.1", "ipv6, FD00:0:0:0:0:0:0:7", "'\"IPv6\"', FD00:0:0:0:0:0:0:7"})
+    void theCertificateOfANodeWithBothFamiliesNamesTheAddressThatEtcdUses(String family, String address)
+            throws IOException {
+        node.ipv6Address = Optional.of("fd00::7");
+        node.write(StoredOptions.FILE, "--set\nETCD_AWS_GROUP_IP_FAMILY=" + family + "\n");
+        renew();
+        assertHas("IP Address:" + address + ",", show("-ext", "subjectAltName"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ETCD_AWS_ETCD_CLIENT_PORT=, 2379",
+        "ETCD_AWS_ETCD_CLIENT_PORT=4001, 4001",
+        "ETCD_CLIENT_PORT=4001, 4001",
+        "ETCD_CLIENT_PORT=4001 ETCD_AWS_ETCD_CLIENT_HTTP_PORT=4002, 4002"
+    })
+    void callsEtcdAtThePortThatSetupHasSet(String settings, int port) throws IOException {
+        node.write(StoredOptions.FILE, "--set\n" + settings.replace(" ", "\n--set\n") + "\n");
+        assertEquals("127.0.0.1:" + port, LocalEtcd.endpointOn(node.machine));
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,6 +31,9 @@ public final class TestNode {
     public final Machine machine;
     public String address = "10.0.0.1";
 
+    /** For a node that has both families. */
+    public Optional<String> ipv6Address = Optional.empty();
+
     /** The result of all programs but ip and chown. */
     public Function<List<String>, Programs.Result> programs = command -> new Programs.Result(0, "", "");
 
@@ -39,11 +43,16 @@ public final class TestNode {
         machine = new Machine(root, (command, variables) -> {
             calls.add(String.join(" ", command));
             return switch (command.get(0)) {
-                case "ip" -> new Programs.Result(0, "192.0.2.1 dev eth0 src " + address + " uid 0", "");
+                case "ip" -> route(command.get(command.size() - 1));
                 case "chown" -> chown.apply(Path.of(command.get(command.size() - 1)));
                 default -> programs.apply(command);
             };
         });
+    }
+
+    private Programs.Result route(String destination) {
+        String source = destination.contains(":") ? ipv6Address.orElse(address) : address;
+        return new Programs.Result(0, destination + " dev eth0 src " + source + " uid 0", "");
     }
 
     /** Takes the files of a released node, a day after they were made. */

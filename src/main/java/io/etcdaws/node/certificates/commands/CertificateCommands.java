@@ -43,7 +43,7 @@ public final class CertificateCommands {
 
     private static TlsSite thisMachine(Session session) {
         Machine machine = Machine.local(session.environment());
-        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), LocalEtcd.ENDPOINT);
+        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), LocalEtcd::endpointOn);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Writes a file for systemd's {@code EnvironmentFile=}, so that each value arrives unchanged. */
-final class EnvironmentLines {
+public final class EnvironmentLines {
     /** systemd removes backslashes, quotes and the space at both ends. */
     private static final Pattern NEEDS_QUOTES = Pattern.compile("[\\\\\"']|^\\s|\\s$");
 
@@ -34,7 +34,7 @@ final class EnvironmentLines {
         return this;
     }
 
-    static String withoutOwnQuotes(String value) {
+    public static String withoutOwnQuotes(String value) {
         return HAS_OWN_QUOTES.matcher(value).matches() ? value.substring(1, value.length() - 1) : value;
     }
 

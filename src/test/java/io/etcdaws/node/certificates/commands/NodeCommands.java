@@ -22,8 +22,8 @@ public final class NodeCommands {
 
     public NodeCommands(Path root) {
         node = new TestNode(root);
-        lines = new CommandLines(() -> CertificateCommands.at(session ->
-                new TlsSite(node.machine, CertificateCommands.downloads(node.machine, session), node.clock, etcd)));
+        lines = new CommandLines(() -> CertificateCommands.at(session -> new TlsSite(
+                node.machine, CertificateCommands.downloads(node.machine, session), node.clock, machine -> etcd)));
     }
 
     /** As if setup had got these options. */
