@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
-from tools.suites import ALL, COMMIT, LINTERS, preparation
+from tools.suites import ALL, COMMIT, LINTERS, cluster_lives, preparation
 
 SUITES = """from tools.suite import Suite
 def preparation(suites): return [Suite("build", "./build", after=())]
@@ -149,7 +149,8 @@ class RunTest(DirectoryTest):
 
 class TableTest(unittest.TestCase):
     def test_eachClassOfIntegrationTestsIsInOneSuite(self):
-        named = [name for suite in ALL for name in re.findall(r"\w+[a-z]IT\b", suite.command)]
+        once = [suite for suite in ALL if suite not in cluster_lives()[1:]]
+        named = [name for suite in once for name in re.findall(r"\w+[a-z]IT\b", suite.command)]
         self.assertCountEqual([file.stem for file in (ROOT / "src/test/java").rglob("*IT.java")], named)
 
     def test_eachFileOfTestsInPythonIsInOneSuite(self):

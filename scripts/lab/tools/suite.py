@@ -48,9 +48,9 @@ def integration_tests(options: str) -> str:
     return "rm -rf target/failsafe-reports-$SUITE; " + maven(f"failsafe:integration-test failsafe:verify -Dlab.network=$NETWORK {jar} {options}")
 
 
-def integration_classes(names: str) -> str:
+def integration_classes(names: str, options: str = "") -> str:
     # One class at a time. Every running group costs CPU time while it waits, so more of them make the whole run slower.
-    return integration_tests(f"-Dit.forks=1 -Dit.test={','.join(names.split())}")
+    return integration_tests(f"-Dit.forks=1 -Dit.test={','.join(names.split())} {options}")
 
 
 def python_tests(jobs: str) -> str:

@@ -5,6 +5,7 @@ because the many processes of a machine take the CPU time from integration tests
 """
 
 import dataclasses
+from pathlib import Path
 
 from tools.suite import (
     Suite,
@@ -51,6 +52,17 @@ def with_own_mounts(suite: Suite) -> Suite:
     return dataclasses.replace(suite, command=f"unshare --mount bash -e <<'END'\n{suite.command}\nEND")
 
 
+def cluster_lives() -> list[Suite]:
+    """One suite for each set-up. Root adds the IPv6 addresses."""
+    lines = (Path(__file__).parents[3] / "src/test/resources/set-ups.txt").read_text().splitlines()
+    count = sum(1 for line in lines if line.strip() and not line.startswith("#"))
+    features = ("life", "membership", "backup", "health")
+    return [
+        Suite(f"life-{number}", integration_classes("ClusterLifeIT", f"-Dlab.set-up={number}"), features, Tools.INTEGRATION, needs_root=True)
+        for number in range(1, count + 1)
+    ]
+
+
 def slow_unit_tests(name: str, features: str, classes: list[str]) -> Suite:
     # These run long enough to benefit from the C2 compiler.
     options = f"-Dgroups='slow & !root' -Dtest='{','.join(classes)}' -Dsurefire.java.options="
@@ -88,6 +100,7 @@ LINTERS = [
 ]
 
 ALL = [
+    *cluster_lives(),
     java("rebuild", "membership", "RebuildIT"),
     java("own-data", "membership", "DamageIT WhoseDataIT"),
     java("rollback", "membership", "RolledBackVolumeIT DisruptedZoneIT"),

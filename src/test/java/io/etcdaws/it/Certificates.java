@@ -1,5 +1,6 @@
 package io.etcdaws.it;
 
+import io.etcdaws.sandbox.aws.CloudInstance;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,16 +17,22 @@ public record Certificates(Path directory) {
     }
 
     public static Certificates create(Path directory, LabGroup group, String subject, String usages) {
+        CloudInstance first = group.cloud().instances().get(0);
         Processes.run("""
                 cd %s
                 echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=%s \
-                    subjectAltName=DNS:localhost,$(seq -s , -f IP:%s%%g 254) | xargs -n 1 >node.ext
+                    subjectAltName=DNS:localhost,$(seq -s , -f IP:%s%%g 254),$(seq -s , -f IP:%s%%g 20) | xargs -n 1 >node.ext
                 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab -keyout ca.key -out ca.pem
                 # The old form of an EC key, "BEGIN EC PRIVATE KEY", which many etcd set-ups have.
                 openssl ecparam -name prime256v1 -genkey -noout -out node.key
                 openssl req -new -key node.key -subj %s -out node.csr
                 openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 -extfile node.ext -out node.pem
-                """.formatted(directory, usages, group.node(0).address().replaceFirst("\\d+$", ""), subject));
+                """.formatted(
+                        directory,
+                        usages,
+                        first.address().replaceFirst("\\d+$", ""),
+                        first.ipv6Address().replaceFirst("\\d+$", ""),
+                        subject));
         return new Certificates(directory);
     }
 

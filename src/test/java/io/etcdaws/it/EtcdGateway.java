@@ -30,11 +30,17 @@ public final class EtcdGateway {
     /** Calls a node's etcd. The result is empty if the call fails or times out. */
     public static CompletableFuture<Optional<JsonObject>> ask(
             LabNode node, String path, Map<String, String> body, Duration limit) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node.labUrl() + "/v3/" + path))
+        return ask(node, path, body, Optional.empty(), limit);
+    }
+
+    /** The same with the token of a user, if there is one. */
+    public static CompletableFuture<Optional<JsonObject>> ask(
+            LabNode node, String path, Map<String, String> body, Optional<String> token, Duration limit) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node.labUrl() + "/v3/" + path))
                 .timeout(limit)
-                .POST(BodyPublishers.ofString(GSON.toJson(body)))
-                .build();
-        return HTTP.sendAsync(request, BodyHandlers.ofString())
+                .POST(BodyPublishers.ofString(GSON.toJson(body)));
+        token.ifPresent(it -> request.header("Authorization", it));
+        return HTTP.sendAsync(request.build(), BodyHandlers.ofString())
                 .thenApply(EtcdGateway::read)
                 .exceptionally(failure -> Optional.empty());
     }

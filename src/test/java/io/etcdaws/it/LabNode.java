@@ -209,9 +209,14 @@ public final class LabNode {
         return this;
     }
 
+    /** Lets etcd listen with https on the same ports. */
+    public LabNode listeningWithTls() {
+        return listening("https", clientPort, "https", peerPort);
+    }
+
     /** Enables TLS for etcd with these flags, and for etcd-aws with these curl options. */
     void withTls(List<String> flags, String curlOptions) {
-        listening("https", clientPort, "https", peerPort);
+        listeningWithTls();
         etcdFlags.addAll(flags);
         variables.put("ETCD_CLIENT_SCHEME", "https");
         variables.put("ETCD_PEER_SCHEME", "https");

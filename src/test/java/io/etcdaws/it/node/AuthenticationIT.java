@@ -3,11 +3,16 @@ package io.etcdaws.it.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Procedure;
 import io.etcdaws.it.WholeProgramTest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -65,6 +70,50 @@ class AuthenticationIT extends WholeProgramTest {
         assertEquals(
                 "/app/greeting\nhello\n", next.etcdctl("get", "/app/greeting").succeeded());
         first.run("snapshot", "save").succeeded();
+    }
+
+    /** etcd lets a request wait until its log has reached the index in the token, and a restored log is short. */
+    @Test
+    void aRestoreAndPeriodicModeLogInToTheRestoredCluster() {
+        LabGroup group = groupOf(1);
+        LabNode node = prepare(group.node(0)).with("ETCD_AWS_CHANGES_INTERVAL", "1s");
+        node.machine().boot();
+        LabGroup.awaitHealthy(List.of(node));
+        for (int write = 0; write < 500; write++) {
+            assertTrue(EtcdGateway.put(node, "/app/count", new byte[] {1}, LabNode.LIMIT));
+        }
+        procedure.run(node, "user add");
+        procedure.run(node, "auth enable");
+        String snapshot = json(node.run("snapshot", "save", "--output", "json").succeeded())
+                .get("id")
+                .getAsString();
+        writeAndAwaitBackup(node);
+
+        String restored =
+                node.run("snapshot", "restore", snapshot, "--replace", "--yes").succeeded();
+
+        assertTrue(restored.contains("Restart the applications that log in with a password"), restored);
+        writeAndAwaitBackup(node);
+        assertEquals(1, node.machine().periodic().starts());
+    }
+
+    private static void writeAndAwaitBackup(LabNode node) {
+        JsonElement revision = json(node.etcdctl(APP, "put", "/app/greeting", "hello", "-w", "json")
+                        .succeeded())
+                .getAsJsonObject("header")
+                .get("revision");
+        Awaitility.await("the write in the backup")
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> {
+                    JsonObject backup = json(node.run("status", "--output", "json")
+                                    .stdout())
+                            .getAsJsonObject("backup");
+                    assertEquals(revision + " 0", backup.get("revision") + " " + backup.get("behindSeconds"));
+                });
+    }
+
+    private static JsonObject json(String text) {
+        return JsonParser.parseString(text).getAsJsonObject();
     }
 
     private LabNode prepare(LabNode node) {
