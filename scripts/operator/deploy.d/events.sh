@@ -9,7 +9,7 @@ readonly SETUP_FAILED="etcd-aws: setup failed: "
 readonly NESTED=AWS::CloudFormation::Stack
 
 # $work/events has a line for each event of this change: time, stack, resource, type, status, physical id and reason.
-since="" node_reason="" launch_failures="" told_of_hook=""
+since="" node_reason="" unread_nodes="" launch_failures="" told_of_hook=""
 
 events_of() { # STACK
     aws cloudformation describe-stack-events --stack-name "$1" --max-items 300 --output text --query "StackEvents[].[Timestamp, StackName,
@@ -51,23 +51,25 @@ new_instances() { # GROUP
         --query 'Reservations[].Instances[].[LaunchTime, InstanceId]' | awk -v since="$since" 'substr($1, 1, 19) >= since { print $2 }'
 }
 
-reason_of() { # STACK INSTANCE
-    {
-        # Only Nitro instances have --latest.
-        aws ec2 get-console-output --instance-id "$2" --latest --query Output --output text ||
-            aws ec2 get-console-output --instance-id "$2" --query Output --output text
-        aws logs filter-log-events --log-group-name "/etcd-aws/$1" --log-stream-names "setup/$2" --query 'events[].[message]' --output text
-    } 2>/dev/null | grep -a -o "$SETUP_FAILED.*" | tail -n 1 | tr -d '[:cntrl:]' || true
+note_unread_nodes() { unread_nodes="cannot read whether a node has left a reason in its console output or its log. $(cli_error)"; }
+
+messages_of() { # STACK INSTANCE
+    # Only Nitro instances have --latest.
+    aws ec2 get-console-output --instance-id "$2" --latest --query Output --output text 2>/dev/null ||
+        aws ec2 get-console-output --instance-id "$2" --query Output --output text 2>"$work/error" || note_unread_nodes
+    aws logs filter-log-events --log-group-name "/etcd-aws/$1" --log-stream-names "setup/$2" --query 'events[].[message]' --output text 2>"$work/error" ||
+        grep -q ResourceNotFoundException "$work/error" || note_unread_nodes
 }
 
 # Runs during the rollback, which deletes the instances and their log.
 find_node_reason() {
     [[ -z $node_reason ]] || return 0
-    local owner group instance reason
+    local owner group instances instance reason
     read -r owner group < <(failed_group) || return 0
-    for instance in $(new_instances "$group"); do
-        reason=$(reason_of "$owner" "$instance")
-        if [[ -n $reason ]]; then
+    instances=$(new_instances "$group" 2>"$work/error") || note_unread_nodes
+    for instance in $instances; do
+        messages_of "$owner" "$instance" >"$work/messages"
+        if reason=$(grep -a -o "$SETUP_FAILED.*" "$work/messages" | tail -n 1 | tr -d '[:cntrl:]'); then
             node_reason="$instance says: $reason"
             echo "$node_reason"
             return
@@ -171,7 +173,7 @@ explain_failure() {
         show_first_failure
         printf %s "$launch_failures"
         if [[ -n $(failed_group) && (-n $node_reason || -z $launch_failures) ]]; then
-            echo "${node_reason:-no node has left a reason in its console output or its log. Check that instances start, and that they reach AWS}"
+            echo "${node_reason:-${unread_nodes:-no node has left a reason in its console output or its log. Check that instances start, and that they reach AWS}}"
         fi
     } >&2
     fail 1 "stack $stack is $status: $advice"

@@ -50,9 +50,8 @@ is_recent() { # CLUSTER/TIME
 
 # The releases that record changes also save a last snapshot. The template does not tell which one the nodes run.
 # A page of the listing can be empty, so the AWS CLI must go on until it has a file.
-saves_last_snapshot() { # GROUP
-    [[ $(aws s3api list-objects-v2 --bucket "$(beside "$1" SnapshotBucket)" --prefix "@changes/$1/" --max-items 1 \
-        --query 'Contents[].Key' --output text) == *@changes/* ]]
+first_changes() { # GROUP
+    aws s3api list-objects-v2 --bucket "$(beside "$1" SnapshotBucket)" --prefix "@changes/$1/" --max-items 1 --query 'Contents[].Key' --output text
 }
 
 # Prints the other stacks that import an output of this one. CloudFormation does not delete it then.
@@ -71,7 +70,7 @@ importers() {
 # Prints nothing if the stack installs from a bucket of the operator.
 bucket_of_quickstart() {
     local url bucket
-    url=$(parameter_of BundleUrl) || return 0
+    url=$(parameter_of BundleUrl) || return
     bucket=$(bucket_of "$name" "$account" "$region")
     if [[ $url == "s3://$bucket/"* ]]; then echo "$bucket"; fi
 }

@@ -21,22 +21,31 @@ instance_type() {
     value InstanceType | grep . || if has_members; then default_type etcd-peers; else default_type etcd-proxy; fi
 }
 
-cannot_check() { echo "cannot check $1, and continuing without that. The AWS CLI says: $(grep . "$work/error" | grep -m 1 -i error || tail -n 1 "$work/error")"; }
+continue_without_check() { echo "cannot check $1, and continuing without that. $(cli_error)"; } # WHAT
+
+cannot_check() { # WHAT
+    if can_never_check; then continue_without_check "$1"; else lacks "an answer from AWS, to check $1. $(cli_error)"$'\n'"    Run this command again"; fi
+}
 
 about_type() { aws ec2 describe-instance-types --instance-types "$1" --query "InstanceTypes[0].$2" --output text 2>"$work/error"; } # TYPE FIELD
 
+changes_instance_type() { has_instances && differs InstanceType; }
+
 check_free_plan() {
-    local plan credits end
+    local plan credits end what="whether the account is on the free plan"
     if ! plan=$(aws freetier get-account-plan-state --region us-east-1 --output text \
         --query '[accountPlanType, accountPlanRemainingCredits.amount, accountPlanExpirationDate]' 2>"$work/error"); then
-        grep -q ResourceNotFoundException "$work/error" || cannot_check "whether the account is on the free plan" # else it has no plan
+        if grep -q ResourceNotFoundException "$work/error"; then return; fi # the account has no plan
+        # For the same instance type, the answer could only lead to a warning.
+        if changes_instance_type; then cannot_check "$what"; else continue_without_check "$what"; fi
+        return
     fi
     read -r plan credits end <<<"$plan"
     [[ $plan == FREE ]] || return 0
     [[ $credits == [0-9]* ]] || credits=""
     if [[ $end == ????-??-??* ]]; then end="on ${end:0:10}"; else end="when the plan ends"; fi
     echo "warning: the account is on the free plan. AWS closes it when its credits${credits:+ of \$$credits} are used up, or $end. The cluster and its backups are then lost. Upgrade to the paid plan, or keep a copy in another account (docs/backup-copy.md)"
-    if has_instances && differs InstanceType; then choose_free_type; fi
+    if changes_instance_type; then choose_free_type; fi
 }
 
 choose_free_type() {

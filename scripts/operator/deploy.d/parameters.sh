@@ -31,7 +31,7 @@ keeps_nested_templates() { has_parameter TemplatesUrl && [[ -z $upload ]]; }
 read_existing() {
     local key text parameters
     parameters=$(aws cloudformation describe-stacks --stack-name "$stack" --output text \
-        --query 'Stacks[0].Parameters[].[ParameterKey, ParameterValue]')
+        --query 'Stacks[0].Parameters[].[ParameterKey, ParameterValue]') || stop_after_failed_call "read the parameters of stack $stack"
     while IFS=$'\t' read -r key text; do
         if [[ -n $key ]]; then existing[$key]=$text; fi
     done <<<"$parameters"

@@ -44,7 +44,7 @@ check_account() {
     if identity=$(aws sts get-caller-identity --query '[Account, Arn]' --output text 2>"$work/error"); then
         read -r account caller <<<"$identity"
     else
-        lacks "credentials that AWS accepts: run aws configure or aws sso login. The AWS CLI says: $(tr -d '\n' <"$work/error")"
+        lacks "credentials that AWS accepts: run aws configure or aws sso login. $(cli_error)"
     fi
 }
 
@@ -64,7 +64,11 @@ check_permissions() {
     local denied doubtful
     [[ -n $region && -n $caller && $caller != *:root ]] || return 0
     if ! denied=$(denied_actions 2>"$work/error"); then
-        echo "cannot check your permissions; you need those in cloudformation/deployer-policy.json. The AWS CLI says: $(tr -d '\n' <"$work/error")"
+        if can_never_check; then
+            echo "cannot check your permissions; you need those in cloudformation/deployer-policy.json. $(cli_error)"
+        else
+            lacks "an answer from AWS, to check your permissions. $(cli_error)"$'\n'"    Run this command again, or add --skip-permission-check"
+        fi
         return
     fi
     # The simulator does not evaluate the conditions of service control policies, such as a list of regions.

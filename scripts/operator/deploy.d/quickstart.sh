@@ -43,9 +43,10 @@ confirm_creation() {
 delete_unused_bucket() { if read_status && is_empty; then delete_bucket "$bucket" >&2; fi; }
 
 show_how_to_connect() {
-    local group instance pki=/etc/etcd-aws/pki tls=""
-    group=$(output_of ProxyGroupName | grep . || output_of PeersGroupName)
-    read -r instance _ <<<"$(instances_in_service "$group")"
+    local members proxies instance pki=/etc/etcd-aws/pki tls=""
+    members=$(output_of PeersGroupName) || fail_without_outputs
+    proxies=$(output_of ProxyGroupName) || fail_without_outputs
+    read -r instance _ <<<"$(instances_in_service "${proxies:-$members}")" # without an instance, the advice names the group
     if [[ $(value StackFormat) != 1 ]]; then tls=" --endpoints https://127.0.0.1:2379 --cacert $pki/ca.pem --cert $pki/client.pem --key $pki/client.pem"; fi
     echo
     if [[ $(value Alarms) == yes && -z $(value AlarmEmail)$(value AlarmTopicArn) ]]; then
@@ -55,7 +56,7 @@ show_how_to_connect() {
         echo "Connect with the first command, and write a key there with the second:"
         echo "  aws ssm start-session --region $region --target $instance"
     else
-        echo "Log in to an instance of the group $(output_of PeersGroupName), and write a key there:"
+        echo "Log in to an instance of the group $members, and write a key there:"
     fi
     echo "  sudo /usr/local/bin/etcdctl$tls put greeting hello"
 }
@@ -76,7 +77,7 @@ quickstart() {
     if [[ $type == CREATE ]]; then confirm_creation; fi
 
     echo "== uploading to the bucket $bucket"
-    create_bucket "$bucket" "$account" "$region" || fail 1 "cannot create the bucket $bucket. To use another one, run deploy bundle and deploy stack"
+    create_bucket "$bucket" "$account" "$region" || fail 1 "cannot create the bucket $bucket, for the reason above. Run this command again. To use another bucket, run deploy bundle and deploy stack"
     trap '(($? == 0)) || delete_unused_bucket; rm -rf "$work"' EXIT
     apply_stack
     show_how_to_connect

@@ -30,6 +30,13 @@ cannot_check_quorum() { # CAUSE
     echo "cannot check that the cluster has quorum, because $1. Check it on a node with: etcdctl endpoint health --cluster"
 }
 
+# Returns only if this operator can never make the failed call.
+refuse_unanswered_check() { # WHAT
+    echo "cannot read $1. $(cli_error)"
+    can_never_check || fail 1 "refused: cannot check that the cluster has quorum, for the reason above; nothing was changed.
+Run this command again. Or check the quorum on a node with etcdctl endpoint health --cluster, and add --skip-quorum-check"
+}
+
 check_quorum() {
     local size=${existing[ClusterSize]:-} group=$stack reports instances cause="the stack has Alarms=no, and its nodes send no metrics"
     [[ -n $size ]] || return 0 # a new stack, or one without members
@@ -37,20 +44,23 @@ check_quorum() {
         cannot_check_quorum "of --skip-quorum-check"
         return
     fi
-    if has_parameter TemplatesUrl; then group=$(output_of PeersGroupName); fi
+    if has_parameter TemplatesUrl; then group=$(output_of PeersGroupName) || stop_after_failed_call "read the outputs of stack $stack"; fi
     if [[ ${existing[Alarms]:-yes} == yes ]]; then
-        if reports=$(leader_reports "$group"); then
+        if reports=$(leader_reports "$group" 2>"$work/error"); then
             [[ -n $reports ]] || refuse_update "no node of group $group has sent metrics in the last $QUORUM_MINUTES minutes"
             # The newest minute may contain only the report of one broken node.
             [[ $(tail -n 2 <<<"$reports") == *1* ]] || refuse_update "no node of group $group sees a leader"
             echo "the cluster has quorum: a node has reported a leader in the last $QUORUM_MINUTES minutes"
             return
         fi
+        refuse_unanswered_check "the metrics of group $group"
         cause="its metrics cannot be read"
     fi
-    if instances=$(instances_in_service "$group"); then
+    if instances=$(instances_in_service "$group" 2>"$work/error"); then
         instances=$(awk '{ count += NF } END { print count }' <<<"$instances")
         ((2 * instances > size)) || refuse_update "only $instances of $size instances of group $group are in service"
+    else
+        refuse_unanswered_check "the instances of group $group"
     fi
     cannot_check_quorum "$cause"
 }

@@ -81,7 +81,8 @@ check_room_for_backup() {
 # A single file has no description, so only its size is known.
 check_file_of_backup() { # URL
     local path=${1#s3://} size
-    size=$(aws s3api list-objects-v2 --bucket "${path%%/*}" --prefix "${path#*/}" --query 'Contents[].Size' --output text | tr '\t' '\n' | sort -n | tail -n 1)
+    size=$(aws s3api list-objects-v2 --bucket "${path%%/*}" --prefix "${path#*/}" --query 'Contents[].Size' --output text | tr '\t' '\n' | sort -n | tail -n 1) ||
+        stop_after_failed_call "read the size of $1"
     [[ $size =~ ^[0-9]+$ ]] || fail 1 "cannot read the size of $1; nothing was changed"
     echo "cannot check the time and etcd's version of a single file. It has $size bytes, and needs more room if it is compressed"
     printf '"%s": %s\n' size "$size" changedBytes 0 diskBytes $((2 * size + GIB_BYTES / 4)) >"$work/backup"

@@ -39,10 +39,12 @@ get_etcd() {
     given[EtcdUrl]=$url given[EtcdSha256]=$sum
 }
 
-# The architecture of a program in an archive, from its ELF header; nothing if it is not there.
-built_for() { # ARCHIVE PATTERN
-    local program=$work/program
-    tar -xzOf "$1" --wildcards "$2" >"$program" 2>/dev/null || return 0
+# The architecture of a program in an archive, from its ELF header; nothing if it is not there. Fails if tar does.
+built_for() { # ARCHIVE REGULAR-EXPRESSION
+    local program=$work/program names name
+    names=$(tar -tzf "$1") || return
+    name=$(grep -x -m 1 "$2" <<<"$names") || return 0
+    tar -xzOf "$1" "$name" >"$program" || return
     case $(od -An -tx1 -j18 -N2 "$program") in
         " 3e 00") echo amd64 ;;
         " b7 00") echo arm64 ;;
@@ -57,21 +59,22 @@ check_architecture() {
     local wanted found instance image
     wanted=$(value Architecture) instance=$(value InstanceType)
     if [[ -e $work/etcd.tar.gz ]]; then
-        found=$(built_for "$work/etcd.tar.gz" '*/etcd')
+        found=$(built_for "$work/etcd.tar.gz" '.*/etcd') || fail 1 "cannot unpack ${given[EtcdUrl]}, for the reason above; nothing was changed"
         [[ $found == "$wanted" ]] || fail 1 "${given[EtcdUrl]} is for ${found:-no Linux}, and Architecture is $wanted: nothing was changed"
     fi
     if [[ -n $bundle_file ]]; then
-        found=$(built_for "$bundle_file" etcd-aws/java/bin/java)
+        found=$(built_for "$bundle_file" etcd-aws/java/bin/java) || fail 1 "cannot unpack $bundle_file, for the reason above; nothing was changed"
         [[ ${found:-$wanted} == "$wanted" ]] || fail 1 "$bundle_file is for $found: make one with deploy bundle --architecture $wanted"
     fi
     if [[ -n $instance ]]; then
         found=$(aws ec2 describe-instance-types --instance-types "$instance" --output text \
-            --query 'InstanceTypes[0].ProcessorInfo.SupportedArchitectures')
+            --query 'InstanceTypes[0].ProcessorInfo.SupportedArchitectures') || stop_after_failed_call "check the architecture of $instance"
         [[ $found == *"${wanted/amd64/x86_64}"* ]] || fail 1 "$instance is $found, and Architecture is $wanted: nothing was changed"
     fi
     if has_parameter ImageId && changes Architecture ImageId; then
         image=$(value ImageId)
-        found=$(aws ec2 describe-images --image-ids "$image" --query 'Images[0].[Architecture, RootDeviceName]' --output text)
+        found=$(aws ec2 describe-images --image-ids "$image" --query 'Images[0].[Architecture, RootDeviceName]' --output text) ||
+            stop_after_failed_call "check the architecture of $image"
         [[ $found == "${wanted/amd64/x86_64}"$'\t/dev/xvda' ]] ||
             fail 1 "$image is ${found/$'\t'/ with the root device }, and nodes need $wanted with /dev/xvda: choose another, such as with --newest-image"
     fi
@@ -84,7 +87,7 @@ upload_archive() { # FILE NAME PARAMETER
     [[ $place == s3://* ]] || fail 2 "nodes install from your bucket: add --upload s3://BUCKET/PREFIX --bundle FILE"
     check_region "$place"
     sum=$(sha256sum "$1" | cut -d ' ' -f 1)
-    aws s3 cp --only-show-errors "$1" "$place/$2-$sum.tar.gz"
+    aws s3 cp --only-show-errors "$1" "$place/$2-$sum.tar.gz" || stop_after_failed_call "upload to $place"
     given[${3}Url]=$place/$2-$sum.tar.gz
     given[${3}Sha256]=$sum
 }
@@ -92,7 +95,7 @@ upload_archive() { # FILE NAME PARAMETER
 check_region() { # s3://BUCKET/…
     local bucket=${1#s3://} own host
     own=$(own_region)
-    host=$(s3_endpoint "${bucket%%/*}")
+    host=$(s3_endpoint "${bucket%%/*}") || stop_after_failed_call "check the region of the bucket ${bucket%%/*}"
     [[ $host == "s3.$own."* ]] || fail 1 "the bucket ${bucket%%/*} is at $host, and the stack in $own: a new node must not depend on another region"
 }
 
@@ -112,8 +115,9 @@ upload_templates() { # s3://BUCKET/PREFIX PATTERN
     local sum place bucket url
     sum=$(cd "$(dirname "$template")" && find -L . -type f -name "$2" -exec sha256sum {} + | LC_ALL=C sort)
     place=${1#s3://}/templates/$(sha256sum <<<"$sum" | cut -c 1-16) bucket=${place%%/*}
-    aws s3 cp --only-show-errors --recursive --exclude '*' --include "$2" "$(dirname "$template")" "s3://$place/"
-    url=https://$bucket.$(s3_endpoint "$bucket")/${place#*/}
+    aws s3 cp --only-show-errors --recursive --exclude '*' --include "$2" "$(dirname "$template")" "s3://$place/" ||
+        stop_after_failed_call "upload to $1"
+    url=https://$bucket.$(s3_endpoint "$bucket")/${place#*/} || stop_after_failed_call "read the region of the bucket $bucket"
     if [[ -n $upload ]] && has_parameter TemplatesUrl; then given[TemplatesUrl]=$url; fi
     template_option=(--template-url "$url/$(basename "$template")")
 }

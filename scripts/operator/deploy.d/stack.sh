@@ -71,6 +71,20 @@ show_validation_errors() { # CHANGE-SET
         awk -F '\t' 'NF >= 5 { found = 1; print ($4 == "WARN" ? "warning: " : "") $1 " (" $2 ")" ($3 == "-" ? "" : " at " $3) ": " $5 } END { exit !found }'
 }
 
+describe_change_set() { # CHANGE-SET QUERY [FORMAT]
+    aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$1" --query "$2" --output "${3:-text}"
+}
+
+# Peers is the stack of the members in quickstart.yaml.
+keep_group() { # CHANGE-SET
+    local deleted
+    deleted=$(describe_change_set "$1" "Changes[].ResourceChange
+        | [?ResourceType=='AWS::AutoScaling::AutoScalingGroup' || LogicalResourceId=='Peers'] | [?Replacement=='True' || Action=='Remove']") ||
+        stop_after_failed_call "check whether the change set $1 deletes the auto scaling group"
+    [[ -z $deleted ]] ||
+        fail 1 "refused: this change would delete the auto scaling group, and the cluster with its data. Is $template the template of this stack? The change set is $1"
+}
+
 apply_stack() {
     local change_set parameters reason start tags=""
     template_option=(--template-body "file://$template")
@@ -82,9 +96,12 @@ apply_stack() {
     if [[ $type == CREATE ]]; then tags=Key=etcd-aws:stack,Value=$stack; fi
     aws cloudformation create-change-set --stack-name "$stack" --change-set-name "$change_set" --change-set-type "$type" \
         "${template_option[@]}" --parameters "[$parameters]" --capabilities CAPABILITY_IAM CAPABILITY_AUTO_EXPAND \
-        ${tags:+--tags "$tags"} >/dev/null || fail 1 "CloudFormation refused the change set, for the reason above"
+        ${tags:+--tags "$tags"} >/dev/null || fail 1 "cannot create the change set, for the reason above. Correct that, and run this command again"
     if ! aws cloudformation wait change-set-create-complete --stack-name "$stack" --change-set-name "$change_set"; then
-        reason=$(aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --query StatusReason --output text)
+        # The wait also ends if its own calls fail. The change set then has no reason.
+        if ! reason=$(describe_change_set "$change_set" StatusReason) || [[ $reason == None ]]; then
+            stop_after_failed_call "wait for the change set $change_set"
+        fi
         if [[ $reason == *EarlyValidation* ]] && ! show_validation_errors "$change_set" >&2; then
             fail 1 "the change set failed: $reason"$'\n'"cannot read which resource is wrong: that requires cloudformation:DescribeEvents, and an AWS CLI of November 2025 or later. The console shows it in the change set $change_set, which still exists"
         fi
@@ -96,17 +113,12 @@ apply_stack() {
         fail 1 "the change set failed: $reason"
     fi
     echo "$type stack $stack:"
-    aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --output table \
-        --query 'Changes[].ResourceChange.{Action: Action, Resource: LogicalResourceId, Type: ResourceType, Replaces: Replacement}'
+    describe_change_set "$change_set" 'Changes[].ResourceChange.{Action: Action, Resource: LogicalResourceId, Type: ResourceType, Replaces: Replacement}' table ||
+        stop_after_failed_call "show the change set $change_set"
     if [[ $type == UPDATE && -n $bundle_file && $(value BundleUrl) != "${existing[BundleUrl]:-}" ]]; then
         echo "the bundle is new, so this update replaces the nodes one by one"
     fi
-    # Peers is the stack of the members in quickstart.yaml.
-    if aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --output text --query "Changes[].ResourceChange
-        | [?ResourceType=='AWS::AutoScaling::AutoScalingGroup' || LogicalResourceId=='Peers'] | [?Replacement=='True' || Action=='Remove']" |
-        grep -q .; then
-        fail 1 "refused: this change would delete the auto scaling group, and the cluster with its data. Is $template the template of this stack? The change set is $change_set"
-    fi
+    keep_group "$change_set"
     if [[ $type == UPDATE && -n $(value CopyBucket) ]] && differs CopyBucket; then
         echo 'S3 will copy only new files. For the others, see "Copy the existing files" in docs/backup-copy.md'
         # Settings came with the same template as the role that is always there.
@@ -117,18 +129,24 @@ apply_stack() {
     confirm || fail 1 "nothing was changed. The change set $change_set still exists"
     # Before the creation, so that an interrupted command leaves no stack without it. It does not prevent a rollback.
     if [[ $type == CREATE ]]; then
-        aws cloudformation update-termination-protection --stack-name "$stack" --enable-termination-protection >/dev/null
+        aws cloudformation update-termination-protection --stack-name "$stack" --enable-termination-protection >/dev/null ||
+            stop_after_failed_call "protect stack $stack from deletion"
     fi
-    start=$(aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --query CreationTime --output text)
+    start=$(describe_change_set "$change_set" CreationTime) || stop_after_failed_call "read the change set $change_set"
     note_state_before
-    aws cloudformation execute-change-set --stack-name "$stack" --change-set-name "$change_set"
+    aws cloudformation execute-change-set --stack-name "$stack" --change-set-name "$change_set" ||
+        fail 1 "the change set $change_set may not have begun, for the reason above. Run this command again"
     follow_stack "$start" pause_in_change "$change_set"
     [[ $status == "${type}_COMPLETE" ]] || explain_failure
-    aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].Outputs[].[OutputKey, OutputValue]' --output text
+    aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].Outputs[].[OutputKey, OutputValue]' --output text || fail_without_outputs
     if [[ -n $(value AlarmEmail) && $(value Alarms) != no ]] && differs AlarmEmail; then
         echo "AWS has sent a message to $(value AlarmEmail). Confirm the subscription in it, or the alarms will not reach you"
     fi
     show_what_clients_need
+}
+
+fail_without_outputs() {
+    fail 1 "stack $stack is $status, but its outputs cannot be read, for the reason above. See: aws cloudformation describe-stacks --stack-name $stack"
 }
 
 confirm() {

@@ -43,7 +43,7 @@ next_step() { # for a stack that is not empty, and accepts no update
 is_updatable() { [[ $status =~ ^(CREATE|UPDATE|UPDATE_ROLLBACK|IMPORT|IMPORT_ROLLBACK)_COMPLETE$ ]]; }
 
 choose_type() {
-    read_status || fail 1 "cannot read the status of stack $stack; nothing was changed"
+    read_status || fail 1 "cannot read the status of stack $stack; nothing was changed. Run this command again"
     if is_empty; then
         type=CREATE
     elif is_updatable; then
