@@ -3,6 +3,7 @@
 import io
 import os
 import re
+import shlex
 import shutil
 import tarfile
 import time
@@ -15,6 +16,8 @@ from server import aws_cli_settings, listen, reset_moto, serve
 from support import PATIENCE_SECONDS, ROOT, SCRIPTS, DirectoryTest, run, sha256, write
 
 AMD64_PROGRAM = b"\x7fELF".ljust(18, b"\0") + b"\x3e\0"
+THROTTLED = "An error occurred (Throttling) when calling the operation (reached max retries: 7): Rate exceeded"
+DENIED = "An error occurred (AccessDenied) when calling the operation: User: someone is not authorized to perform it"
 (ETCD_VERSION,) = re.findall(r"(?m)^readonly ETCD_VERSION=(.*)$", (SCRIPTS / "deploy").read_text())
 
 
@@ -48,6 +51,11 @@ class OperatorTest(DirectoryTest):
         etcd = pack_program(self.directory / f"etcd-v{ETCD_VERSION}-linux-amd64.tar.gz", "etcd-linux/etcd")
         write(self.directory / "SHA256SUMS", f"{sha256(etcd)}  {etcd.name}\n")
         self.java = pack_program(self.directory / "java.tar.gz", "jre/bin/java")
+
+    def fail_calls(self, pattern: str, error: str = THROTTLED) -> None:
+        """Lets each call of the AWS CLI fail whose arguments match the regular expression."""
+        failure = f"pattern={shlex.quote(pattern)}\nif [[ $* =~ $pattern ]]; then echo {shlex.quote(error)} >&2; exit 254; fi"
+        self.stub("aws", f"{failure}\n{(self.directory / 'aws').read_text()}")
 
     def client(self, service: str) -> Any:
         return MODELS.create_client(service, "us-east-1", endpoint_url=self.url, aws_access_key_id="test", aws_secret_access_key="test")

@@ -71,6 +71,7 @@ class StackServer(AccountServer):
         self.operation: Iterator[None] = iter(())
         self.failure: Failure | None = None
         self.undeletable: dict[str, str] = {}  # the reason for each such resource
+        self.replaced: set[str] = set()  # the resources that an update would replace
         self.invalid: list[Answer] = []  # the events with which change sets fail their early validation
         self.activities: list[Answer] = []
         self.snapshots: list[str] = []
@@ -136,6 +137,10 @@ class StackServer(AccountServer):
             return {"Status": "FAILED", "ExecutionStatus": "UNAVAILABLE", "StatusReason": EARLY_VALIDATION}
         action = "Add" if found["kind"] == "CREATE" else "Modify"
         changes = [{"Action": action, "LogicalResourceId": name, "ResourceType": each["Type"]} for name, each in found["rendering"].resources.items()]
+        changes = [change | {"Replacement": "True"} if change["LogicalResourceId"] in self.replaced else change for change in changes]
+        stack = self.stack(form["StackName"])
+        removed = filter(stack.has, stack.resources.keys() - found["rendering"].resources.keys())
+        changes += [{"Action": "Remove", "LogicalResourceId": name, "ResourceType": stack.resources[name]["ResourceType"]} for name in removed]
         return {"Status": "CREATE_COMPLETE", "ExecutionStatus": found["execution"], "CreationTime": found["time"], "Changes": [{"ResourceChange": change} for change in changes]}
 
     def describe_events(self, form: Form) -> Answer:

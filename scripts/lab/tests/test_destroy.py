@@ -113,6 +113,19 @@ class DestroyTest(OperatorTest):
         self.assert_refused("cannot check the backups in the bucket")
         self.assertIn("cannot tell whether the members saved it at their end", self.destroy("--snapshot-taken"))
 
+    def test_aThrottledCheckEndsNoMemberAndIsNotTakenForAnAnswer(self) -> None:
+        self.create()
+        aws = (self.directory / "aws").read_text()
+        for calls, message in (
+            ("list-imports", "cannot check whether other stacks use this one"),
+            ("BundleUrl", "cannot tell whether the stack etcd has a bucket for its bundle"),
+            ("@changes", "cannot check the backups in the bucket"),
+        ):
+            with self.subTest(calls):
+                self.stub("aws", aws)
+                self.fail_calls(calls)
+                self.assert_refused(message)
+
     def test_aDeniedCallDoesNotCostAnEarlierTemplateItsLastSnapshot(self) -> None:
         self.create(root=RELEASES["fb450a68"])
         self.aws.denied = ["cloudformation:ListImports"]
