@@ -30,9 +30,17 @@ public final class ClusterFinder {
     private ClusterFinder() {}
 
     static FoundClusters find(Group group, Node self, Map<Address, PeerState> probed) {
+        return findAmong(clustersOf(group, self, probed), group, self, probed);
+    }
+
+    /** Like {@link Observation#clusters}, as if the group had no other cluster than this one. */
+    static FoundClusters findOnly(ClusterId cluster, Observation observation) {
+        return findAmong(Set.of(cluster), observation.group(), observation.self(), observation.peers());
+    }
+
+    private static FoundClusters findAmong(Set<ClusterId> own, Group group, Node self, Map<Address, PeerState> probed) {
         // Sorted, so that the same observation always gives the same result.
         Map<Address, PeerState> peers = new TreeMap<>(probed);
-        Set<ClusterId> own = clustersOf(group, self, peers);
         List<PeerState> answers = peers.values().stream()
                 .filter(state -> state.reportedCluster().map(own::contains).orElse(true))
                 .toList();

@@ -40,7 +40,7 @@ final class LiveHashes {
     /** Asks the members, and blocks. */
     LiveHashes(Comparer comparer, Observation seen, Snapshot snapshot, long revision) {
         ClusterId cluster = snapshot.id().cluster();
-        check = SeenCluster.in(seen)
+        check = SeenCluster.toBackUp(seen)
                 .map(SeenCluster::view)
                 .filter(view -> view.id().equals(cluster))
                 .map(view -> new DrillCheck(view, snapshot.provenance().member()));

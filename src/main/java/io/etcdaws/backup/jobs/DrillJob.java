@@ -176,7 +176,8 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
 
     private static Optional<Snapshot> newest(Snapshots snapshots, SnapshotListing listing, Occasion occasion)
             throws IOException {
-        ClusterId cluster = SeenCluster.in(occasion.seen()).orElseThrow().view().id();
+        ClusterId cluster =
+                SeenCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
         return snapshots
                 .newest(cluster, occasion.wallClock().plus(listing.ahead()))
                 .flatMap(snapshots::readable);

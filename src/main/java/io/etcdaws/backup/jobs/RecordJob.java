@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecorderTurn;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -124,6 +125,12 @@ public final class RecordJob implements BackupJob<RecordJob.State> {
         ChangeSource member = member(occasion);
         RecorderTurn turn = RecorderTurn.of(occasion.seen(), occasion.agreement());
 
+        if (recorder.filter(it -> SeenCluster.isSecond(it.cluster(), occasion.seen()))
+                .isPresent()) {
+            // Its state stays, so that it goes on if the operator keeps this cluster.
+            recorder.get().close();
+            return false;
+        }
         if (recorder.isPresent()) {
             occasion.stateOf(ExtraSnapshotJob.State.class)
                     .ifPresent(it -> it.fulfilled().forEach(recorder.get().requests()::fulfilled));

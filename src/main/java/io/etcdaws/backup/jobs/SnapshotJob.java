@@ -71,8 +71,8 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
     }
 
     private static SnapshotListing ofPresentCluster(State state, Occasion occasion) {
-        boolean replaced =
-                SeenCluster.in(occasion.seen()).isPresent() && !state.listing().isOf(cluster(occasion));
+        boolean replaced = SeenCluster.toBackUp(occasion.seen()).isPresent()
+                && !state.listing().isOf(cluster(occasion));
         return replaced ? SnapshotListing.NONE : state.listing();
     }
 
@@ -127,7 +127,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
         }
         SnapshotListing known = ofPresentCluster(state, occasion);
         boolean due = location().isPresent()
-                && SeenCluster.in(occasion.seen()).isPresent()
+                && SeenCluster.toBackUp(occasion.seen()).isPresent()
                 && occasion.hasReached(known.at().plus(retryAfter(state)))
                 && isDue(withoutDoubts(known, occasion), occasion);
         return Work.when(due, STORE_DEADLINE, () -> look(known, occasion));
@@ -142,7 +142,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
     }
 
     private static ClusterId cluster(Occasion occasion) {
-        return SeenCluster.in(occasion.seen()).orElseThrow().view().id();
+        return SeenCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
     }
 
     private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {

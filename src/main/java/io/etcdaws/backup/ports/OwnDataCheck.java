@@ -18,7 +18,8 @@ public final class OwnDataCheck {
 
     /** Returns whether this node's member agrees with a majority, and fails if it differs. */
     public static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailed, CredentialsException {
-        Optional<ClusterView> view = SeenCluster.in(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
+        Optional<ClusterView> view =
+                SeenCluster.toBackUp(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
         Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownMember(seen, it));
         if (own.isEmpty()) {
             return false;

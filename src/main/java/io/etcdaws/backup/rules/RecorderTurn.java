@@ -36,9 +36,9 @@ public record RecorderTurn(int rank, boolean eligible, boolean differs, Optional
 
     /** Whether an observation is too old to give the turn of a node whose member now serves this cluster as a voter. */
     public static boolean isOutdated(Observation seen, ClusterId serving) {
-        return SeenCluster.withQuorum(seen)
-                .filter(view -> view.id().equals(serving))
-                .filter(view -> seen.ownEtcd() instanceof PeerState.Serving own && !own.learner())
+        return SeenCluster.toBackUp(seen)
+                .filter(cluster -> cluster.hasQuorum() && cluster.view().id().equals(serving))
+                .filter(cluster -> seen.ownEtcd() instanceof PeerState.Serving own && !own.learner())
                 .isEmpty();
     }
 

@@ -27,7 +27,7 @@ import java.util.Optional;
 public record SnapshotTurn(int rank, boolean eligible) {
     /** The turn of the node that has observed this. */
     public static SnapshotTurn of(Observation seen, Agreement agreement) {
-        Optional<SeenCluster> cluster = SeenCluster.in(seen);
+        Optional<SeenCluster> cluster = SeenCluster.toBackUp(seen);
         List<Member> order = cluster.map(it -> order(it.view())).orElse(List.of());
         Optional<Member> own = seen.identity()
                 .filter(identity -> !agreement.differs(identity))

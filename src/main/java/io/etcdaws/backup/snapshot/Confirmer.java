@@ -15,7 +15,7 @@ public interface Confirmer {
 
     /** Asks the members that serve. The observation may be old, so the snapshot says who is a member. */
     static Confirmer asking(Comparer comparer, Observation seen) {
-        return snapshot -> SeenCluster.in(seen)
+        return snapshot -> SeenCluster.toBackUp(seen)
                 .map(SeenCluster::view)
                 .filter(view -> view.id().equals(snapshot.cluster()))
                 .flatMap(view -> comparer.withPresentMembers(seen, view, snapshot.members(), snapshot.from()))

@@ -112,7 +112,7 @@ public record CompareJob(
     }
 
     private static Optional<ClusterView> view(Occasion occasion) {
-        return occasion.fresh() ? SeenCluster.in(occasion.seen()).map(SeenCluster::view) : Optional.empty();
+        return occasion.fresh() ? SeenCluster.toBackUp(occasion.seen()).map(SeenCluster::view) : Optional.empty();
     }
 
     @Override

@@ -34,6 +34,15 @@ class SnapshotTurnTest {
         assertEquals(new SnapshotTurn(0, true), SnapshotTurn.of(scene.observation(), Agreement.UNKNOWN));
     }
 
+    @ParameterizedTest
+    @CsvSource({"b, 0, true", "a, 1, true", "c, 2, false"})
+    void besideASecondClusterOnlyMembersOfTheTaggedOneHaveATurn(String self, int rank, boolean eligible) {
+        Scene scene = Scene.running(self, "a leader", "b voter", "c voter serving leader list other cluster c2")
+                .list("other", "c");
+
+        assertEquals(new SnapshotTurn(rank, eligible), SnapshotTurn.of(scene.observation(), Agreement.UNKNOWN));
+    }
+
     @Test
     void theNextNodeWaitsForATenthOfTheInterval() {
         Instant due = Instant.parse("2026-01-01T12:30:00Z");

@@ -1,6 +1,7 @@
 package io.etcdaws.it.backup;
 
 import static io.etcdaws.it.RestoringTest.awaitTag;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.EtcdGateway;
@@ -10,7 +11,9 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.WrongValue;
 import io.etcdaws.membership.peersfile.WitnessFile;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -63,5 +66,41 @@ class ConfirmedSnapshotIT extends RecordingTest {
         LabNode next = backedUp(loseAll(group));
         assertSays(next.run("snapshot", "list").succeeded(), "unconfirmed: no other member served");
         assertSays(restore(next, "latest").succeeded(), "No second member has confirmed the keys of this snapshot");
+    }
+
+    /** The stranger's node cannot stop its etcd, because it does not know the data directory. */
+    @Test
+    void theTaggedClusterIsBackedUpAndConfirmedWhileASecondOneServes() throws IOException {
+        LabGroup group = withKey(2);
+        List<LabNode> members = List.copyOf(group.nodes());
+        String tagged = LabGroup.clusterId(members.get(0));
+        group.cloud().tag("etcd-aws:cluster-id", tagged);
+        group.cloud().setDesired(3);
+        LabNode stranger = backedUp(group.launch()).without("ETCD_AWS_ETCD_DATA_DIR");
+        stranger.writePeersFile(LabGroup.newClusterFile(stranger, List.of(stranger)));
+        stranger.startEtcd();
+        LabGroup.awaitHealthy(List.of(stranger));
+
+        group.nodes().forEach(this::periodicMode);
+        programs.forEach(program -> awaitSaid(program, "more than one cluster"));
+        Awaitility.await("the recording").until(() -> programs.stream().anyMatch(it -> hasSaid(it, RECORDING)));
+        etcdctl(members.get(0), "put late yes");
+        // Revision 1 is the empty cluster, and revision 2 has its first key.
+        awaitSaved(files(group, tagged), 3);
+
+        Awaitility.await("a confirmed snapshot")
+                .untilAsserted(() -> assertSays(
+                        members.get(0)
+                                .run("snapshot", "list", "--output", "json")
+                                .succeeded(),
+                        "confirmedBy"));
+        assertEquals(
+                List.of(tagged),
+                store(group).catalog().clusters().stream().map(String::valueOf).toList());
+        LabGroup.awaitHealthy(List.of(stranger));
+        programs.forEach(RecordingTest::kill);
+        LabNode next = backedUp(loseAll(group));
+        restoreOn(next);
+        assertEquals("late\nyes\n", etcdctl(next, "get late"));
     }
 }

@@ -1,9 +1,13 @@
 package io.etcdaws.simulation.kept;
 
+import static io.etcdaws.simulation.kept.KeptSchedule.count;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -92,5 +96,50 @@ final class BackupSimulationTest {
                 .at(42_784, Kind.INTERRUPT_AND_RETIRE, 2, 5)
                 .at(84_948, Kind.LOSE_FILE, 1, 36)
                 .assertReaches("loses .*db.gz", "has .*db.gz");
+    }
+
+    @Test
+    void theTaggedClusterIsBackedUpBesideASecondOneThatCannotBeStopped() {
+        assertOnlyOneClusterIsBackedUp(
+                KeptSchedule.of(1, 3, Version.V3_5, 120_000, Option.RECORDING, Option.DATA_DIRECTORY_UNKNOWN)
+                        .at(40_000, Kind.LOSE_DISK, 2, 1)
+                        .at(40_001, Kind.STRAY_ETCD, 2, 1),
+                "tagged the group");
+    }
+
+    @Test
+    void theClusterOnMostInstancesIsBackedUpIfASecondOneServesBeforeTheGroupIsTagged() {
+        List<String> lines = assertOnlyOneClusterIsBackedUp(
+                KeptSchedule.of(
+                                6715669012841167167L,
+                                3,
+                                Version.V3_5_OLD,
+                                120_000,
+                                Option.HOOKS,
+                                Option.EC2_FORGETS,
+                                Option.RECORDING)
+                        .at(4_048, Kind.LOSE_DISK, 2, 9)
+                        .at(16_137, Kind.STRAY_ETCD, 2, 37),
+                "its etcd serves");
+
+        assertEquals(
+                0,
+                count(
+                        "tagged the group",
+                        lines.stream()
+                                .takeWhile(it -> !it.contains("all faults stop"))
+                                .toList()));
+    }
+
+    private static List<String> assertOnlyOneClusterIsBackedUp(KeptSchedule schedule, String before) {
+        List<String> lines = schedule.assertReaches(
+                before,
+                "STRAY_ETCD",
+                "i-00000002 +saw .* decided to stop and ask for an operator .several-clusters",
+                "has etcd/3303ad6d7e8abb/.*json",
+                "has @changes/etcd/3303ad6d7e8abb/",
+                "all faults stop");
+        assertEquals(0, count("store +has (?!.*3303ad6d7e8abb)(@changes/)?etcd/", lines));
+        return lines;
     }
 }

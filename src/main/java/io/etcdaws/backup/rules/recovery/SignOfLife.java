@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.recovery;
 
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,10 @@ import java.util.Optional;
 public record SignOfLife(Instant at, ClusterId cluster, long revision) {
     /** A member whose data differs may report a wrong revision. */
     public static boolean mayBeGiven(Observation seen, Agreement agreement) {
-        return seen.identity().filter(own -> !agreement.differs(own)).isPresent();
+        return seen.identity()
+                .filter(own -> !agreement.differs(own))
+                .filter(own -> !SeenCluster.isSecond(own.cluster(), seen))
+                .isPresent();
     }
 
     /**

@@ -30,6 +30,15 @@ class SignOfLifeTest {
     }
 
     @Test
+    void aMemberOfASecondClusterGivesNoSign() {
+        Scene scene = Scene.running("a", "a leader", "b serving leader list other cluster c2")
+                .list("other", "b");
+
+        assertTrue(SignOfLife.mayBeGiven(scene.observation(), Agreement.UNKNOWN));
+        assertFalse(SignOfLife.mayBeGiven(scene.tag("c2").observation(), Agreement.UNKNOWN));
+    }
+
+    @Test
     void hasTheTimeOfTheStore() {
         assertEquals(
                 Optional.of(T0.plusSeconds(7)),
