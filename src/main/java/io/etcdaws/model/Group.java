@@ -42,6 +42,10 @@ public record Group(
         return new Group(name, desiredCapacity, others, clusterTag, weights, lastPause);
     }
 
+    Group withTag(ClusterTag other) {
+        return new Group(name, desiredCapacity, instances, Optional.of(other), weights, lastPause);
+    }
+
     /**
      * The desired capacity as a number of instances. If weights differ, it errs upwards: missing instances count as the lightest, and an
      * instance is surplus only if the heaviest could go. So more than half of this number is always more than half of the capacity.

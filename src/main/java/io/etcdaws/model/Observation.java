@@ -169,6 +169,24 @@ public record Observation(
                 clusters);
     }
 
+    Observation with(ClusterTag other) {
+        Group tagged = group.withTag(other);
+        return new Observation(
+                now,
+                self,
+                tagged,
+                groupUnchangedSince,
+                groupScannedAt,
+                groupScans,
+                dataDirectory,
+                peersFile,
+                peers,
+                sightings,
+                process,
+                earlierBackup,
+                ClusterFinder.find(tagged, self, peers));
+    }
+
     public Optional<ClusterTag> tag() {
         return group.clusterTag();
     }

@@ -8,6 +8,7 @@ import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.membership.rules.UnknownFormat;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.advice.Wording.Rerun;
@@ -31,7 +32,7 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
 
     /** The group as it is now, if a restore may begin in it. */
     Observation requireMayBegin() throws CommandFailed {
-        Observation seen = observe();
+        Observation seen = RestoredClusterLoss.withCompletedTag(observe());
         refuse(Restoring.mayBegin(seen, request.replace()));
         requireUnchanged(NodeLosses.silentMajority(seen)
                 .filter(it -> !Terms.unattended(request.call()).accept(it.need()))

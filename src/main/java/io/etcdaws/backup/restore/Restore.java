@@ -20,6 +20,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Recovery;
+import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
@@ -194,8 +195,9 @@ public final class Restore implements Closeable {
             throw new CommandFailed(ExitCode.REFUSED, refuse.why());
         }
         if (step instanceof NextStep.Begin) {
-            gate.beforeBeginning(seen);
-            return planner.plan(seen);
+            Observation completed = RestoredClusterLoss.withCompletedTag(seen);
+            gate.beforeBeginning(completed);
+            return planner.plan(completed);
         }
         gate.beforeResuming(seen);
         return step instanceof NextStep.Cancel cancel
@@ -356,9 +358,15 @@ public final class Restore implements Closeable {
         // From here on etcd's unit may start it.
         ports.machine().unlock();
         Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> withoutQuorum = waited;
         boolean reminded = false;
         Observation seen = group.observe();
         while (!Restoring.servesHere(restored, seen)) {
+            if (!RestoredClusterLoss.hasLostQuorum(restored, seen)) {
+                withoutQuorum = ports.machine().stopwatch();
+            } else if (Restoring.isLost(withoutQuorum.get())) {
+                throw new CommandFailed(ExitCode.TIMED_OUT, Course.quorumLost(restored));
+            }
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
                 ports.operator()

@@ -23,6 +23,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;
@@ -68,6 +69,10 @@ public final class Restoring {
     // What every node does while a snapshot is restored.
 
     static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
+        Optional<ClusterTag> completed = RestoredClusterLoss.completedTag(observation);
+        if (completed.isPresent()) {
+            return completeTag(completed.get(), observation, policy);
+        }
         Optional<ClusterTag> tag = observation.tag();
         Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
@@ -95,6 +100,16 @@ public final class Restoring {
                 .or(() -> keepNewerData(tag.get(), observation, policy))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
+    }
+
+    /** The tag must not delay a start of etcd, which may bring the quorum back. */
+    private static Optional<Decision> completeTag(ClusterTag completed, Observation observation, Policy policy) {
+        if (policy.periodic().isEmpty() || observation.tagRefusal().isPresent()) {
+            return Optional.empty();
+        }
+        String why = "the restore has finished, because cluster " + completed.cluster()
+                + " has served before it lost its quorum";
+        return Optional.of(new WriteTag(completed, reason(why, observation)));
     }
 
     /** The alarm CORRUPT does not make a cluster lost. A restored cluster may have that alarm, too, from its snapshot. */

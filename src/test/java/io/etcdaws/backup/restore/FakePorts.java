@@ -90,11 +90,15 @@ class FakePorts
     /** Happens while the restore waits for its lock. */
     Runnable beforeLock = () -> {};
 
+    /** Happens when the restore releases its lock, and begins to wait for etcd. */
+    Runnable beforeFinishing = () -> {};
+
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayTag = true;
     boolean etcdServes = true;
     boolean unitRuns = true;
+    boolean restoredHasLostQuorum;
     boolean killedAfterTagging;
     boolean losesAnswerOfTag;
     boolean killedAfterSettingAside;
@@ -161,9 +165,9 @@ class FakePorts
                 : Samples.serving(
                         restored.get().cluster(),
                         restored.get().member(),
-                        List.of(),
-                        Optional.of(new MemberId(1)),
-                        true,
+                        restoredHasLostQuorum ? List.of(Samples.A, Samples.B) : List.of(),
+                        restoredHasLostQuorum ? Optional.empty() : Optional.of(new MemberId(1)),
+                        !restoredHasLostQuorum,
                         false);
     }
 
@@ -234,7 +238,9 @@ class FakePorts
     }
 
     @Override
-    public void unlock() {}
+    public void unlock() {
+        beforeFinishing.run();
+    }
 
     @Override
     public OptionalLong usersVersion(Address member) {

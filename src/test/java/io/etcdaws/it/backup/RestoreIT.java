@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RestoringTest.adviceIn;
 import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -70,30 +71,30 @@ class RestoreIT extends WholeProgramTest {
         assertFalse(Files.exists(node.peersFile()));
     }
 
-    /** The way out that docs/limits.md gives. */
+    /** Periodic mode would complete the tag, so it is off. */
     @Test
-    void aClusterThatLosesItsQuorumWhileTheTagStillNamesItsRestoreIsRestoredOnceTheTagIsSet() {
+    void theAdviceKeepsTheWritesOfAClusterThatLosesItsQuorumWhileTheTagStillNamesItsRestore() {
         LiveGroup live = live(groupOf(2)).formed();
         LabNode left = live.running().get(0);
         awaitTag(live.group());
         left.etcdctl("put", "kept", "yes").succeeded();
         String cluster = LabGroup.clusterId(left);
         live.recorder().forget();
+        left.machine().periodic().disable();
+        left.machine().periodic().kill();
         live.terminate(live.running().get(1));
         Awaitility.await("the loss of the quorum")
                 .until(() -> left.etcdctl("endpoint", "health").exitCode() != 0);
         live.group()
                 .cloud()
-                .tag("etcd-aws:cluster-id", "restoring " + cluster + " on " + left.id() + " replaces c1 data:latest");
-        assertEnds(
-                6,
-                "does not serve the restored data",
-                left.run("snapshot", "restore", "--yes", "latest", "--timeout", "5s"));
+                .tag("etcd-aws:cluster-id", "replacing " + cluster + " on " + left.id() + " replaces c1 data:c1:7");
+        String[] advice = adviceIn(left.run("status").stdout(), "--yes");
+        assertEquals(List.of("snapshot", "restore", "latest", "--yes"), List.of(advice));
 
-        live.group().cloud().tag("etcd-aws:cluster-id", cluster);
+        left.run(advice).succeeded();
 
-        left.run("snapshot", "restore", "--yes", "latest").succeeded();
         assertEquals("kept\nyes\n", left.etcdctl("get", "kept").succeeded());
+        assertNotEquals(cluster, LabGroup.clusterId(left));
     }
 
     /** Debian's etcd 3.5 has no etcdutl, so etcdctl restores. */

@@ -182,6 +182,31 @@ final class RecoverySimulationTest {
                         BEGINS, "serves the restored data", "has @changes", "RETIRE", "the restore on .* is done");
     }
 
+    @Test
+    void aRecoveredClusterThatLosesItsQuorumBeforeItsTagIsCompleteIsRestoredAsAdvised() {
+        KeptSchedule.of(
+                        6653658831295341073L,
+                        3,
+                        Version.V3_4,
+                        271_462,
+                        Option.DRAINING,
+                        Option.SNAPSHOTS,
+                        Option.RECOVERY)
+                .at(20_000, Kind.PAUSE_IN_RECOVERY, 0, 47)
+                .at(42_828, Kind.ISOLATE, 2, 98)
+                .at(132_828, Kind.LOSE_MAJORITY, 2, 23)
+                .at(144_688, Kind.ROLL_BACK_DISK, 0, 4)
+                .at(221_462, Kind.LOSE_MAJORITY, 0, 24)
+                .assertReaches(
+                        "The restored data is in place",
+                        "the program is paused",
+                        "LOSE_MAJORITY",
+                        "decided to tag the group .* has served before it lost its quorum",
+                        "the lost cluster itself came from an automatic recovery",
+                        "restores a snapshot on .*: latest$",
+                        "the restore on .* is done");
+    }
+
     private static KeptSchedule group(int nodes) {
         return KeptSchedule.of(1, nodes, Version.V3_5, 110_000, Option.RECOVERY, Option.RECORDING, Option.HOOKS);
     }

@@ -8,6 +8,7 @@ import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -404,6 +405,24 @@ final class RestoreRegressionSimulationTest {
                         "At present, that is this node's own data",
                         "the disk of i-00000001 .* is rolled back",
                         "Data to restore: .* and the changes after it",
+                        "serves the restored data");
+    }
+
+    @Test
+    @Tag("slow")
+    void aRepeatedCommandDoesNotGoBackAgainAfterItsClusterHasLostTheQuorum() {
+        KeptSchedule.of(1, 3, Version.V3_5, 110_000, Option.RECORDING)
+                .at(40_000, Kind.RESTORE, 0, 1)
+                .at(68_000, Kind.TAG_REFUSED, 0, 40)
+                .at(100_000, Kind.LOSE_MAJORITY, 0, 2)
+                .at(101_000, Kind.RESTORE, 0, 1)
+                .assertReaches(
+                        "The restored data is in place",
+                        "the restore on i-00000001 .* fails",
+                        "LOSE_MAJORITY",
+                        "restores a snapshot on i-00000001 .*: latest --replace",
+                        "the restore has finished, but its cluster .* has lost its quorum",
+                        "restores a snapshot on .*: latest$",
                         "serves the restored data");
     }
 }

@@ -9,6 +9,7 @@ import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.WantedData;
 import io.etcdaws.model.advice.Fix;
@@ -38,8 +39,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
     private static final NextStep.Wait FOR_TAG = new NextStep.Wait("AWS to show this restore in the group's tag");
 
     /** The first step of a command that has waited so long. */
-    public NextStep first(Traces disk, Observation seen, Duration waited) {
+    public NextStep first(Traces disk, Observation observed, Duration waited) {
+        Observation seen = RestoredClusterLoss.withCompletedTag(observed);
         return cancellation(disk, seen)
+                .or(() -> repetitionAfterLoss(disk, observed))
                 .or(() -> resumption(disk, seen))
                 .orElseGet(() -> mayMissTag(disk, seen, waited) ? FOR_TAG : beginning(disk, seen));
     }
@@ -63,6 +66,32 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                         Fix.of("see whether the cluster serves", OwnCommand.STATUS))));
     }
 
+    /** A restore cannot finish once its cluster has lost the quorum. Of its commands, only a plain {@code latest} keeps that cluster's writes. */
+    private Optional<NextStep> repetitionAfterLoss(Traces disk, Observation seen) {
+        if (request.exact().equals(RestoreCall.LATEST) && !call.replace()) {
+            return Optional.empty();
+        }
+        return disk.present()
+                .filter(own -> RestoredClusterLoss.hasLostQuorum(own, seen))
+                .filter(own -> Restoring.isUnderWayHere(own, seen) || wasJustPlaced(own, disk, seen))
+                .filter(own -> namesTaggedData(seen)
+                        || disk.recordOf(own)
+                                .flatMap(RestoreRecord::request)
+                                .filter(request::repeats)
+                                .isPresent())
+                .map(own -> new NextStep.Refuse(quorumLost(own)));
+    }
+
+    /** Why a restore ends whose cluster has served, and has no quorum any more. */
+    public static Problem quorumLost(ClusterId restored) {
+        return new Problem(
+                "the restore has finished, but its cluster " + restored
+                        + " has lost its quorum since then. That cluster may have writes that the restored data lacks",
+                Fix.of(
+                        "if its other members cannot come back, restore its latest data",
+                        RestoreCall.of(RestoreCall.LATEST)));
+    }
+
     /** Empty if there is nothing to continue, or if the command replaces it. */
     private Optional<NextStep> resumption(Traces disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
@@ -83,12 +112,18 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         if (Restoring.servesHere(own, seen)
                 && disk.recordOf(own).isPresent()
                 && disk.sincePlaced().isPresent()) {
-            return seen.tag().filter(tag -> tag.names(own)).isPresent()
-                    && disk.sincePlaced().get().compareTo(TIME_TO_FINISH) < 0;
+            return wasJustPlaced(own, disk, seen);
         }
         // Data that was damaged after it was put in place must be restored again.
         return Restoring.isUnderWayHere(own, seen)
                 && seen.dataDirectory().flaw().isEmpty();
+    }
+
+    private static boolean wasJustPlaced(ClusterId own, Traces disk, Observation seen) {
+        return seen.tag().filter(tag -> tag.names(own)).isPresent()
+                && disk.sincePlaced()
+                        .filter(age -> age.compareTo(TIME_TO_FINISH) < 0)
+                        .isPresent();
     }
 
     private RestoreRecord recordFromTag(ClusterId cluster) {

@@ -11,6 +11,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Recovery;
+import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
@@ -59,7 +60,8 @@ public record Recovering(
 
     /** Whether the tag names an automatic restore on this node, which needs no second countdown. */
     public static boolean isInterruptedHere(Observation seen) {
-        return seen.tag()
+        return RestoredClusterLoss.withCompletedTag(seen)
+                .tag()
                 .filter(tag -> tag.recovery().isPresent())
                 .flatMap(ClusterTag::restore)
                 .filter(it -> seen.isSelf(it.on()))

@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules.advice;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A restore that the group's tag announces, and whose cluster does not serve yet. No node can see whether its process still runs. The
+ * A restore that the group's tag announces, and whose cluster has not served yet. No node can see whether its process still runs. The
  * advice names only the data that the operator has asked for, because the latest data may contain the mistake that the restore undoes.
  */
 public record UnfinishedRestore(PendingRestore restore, Observation seen) {
@@ -23,7 +24,8 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
             "if you have begun this restore yourself, repeat your own command on one node instead";
 
     public static Optional<UnfinishedRestore> in(Observation seen) {
-        return seen.tag()
+        return RestoredClusterLoss.withCompletedTag(seen)
+                .tag()
                 .filter(tag -> seen.clusters().serving().filter(tag::names).isEmpty())
                 .flatMap(ClusterTag::restore)
                 .map(restore -> new UnfinishedRestore(restore, seen));

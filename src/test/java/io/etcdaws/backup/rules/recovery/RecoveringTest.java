@@ -552,6 +552,17 @@ class RecoveringTest {
     }
 
     @Test
+    void aClusterThatHasServedIsNoInterruptedRestore() {
+        tag = ClusterTag.parse("restoring " + CLUSTER + " on i-0000000a replaces c0")
+                .withRecovery(recoveredBefore(30));
+        survives(1, 103);
+        terminate(8, 2, 3);
+
+        assertFalse(Recovering.isInterruptedHere(seen()));
+        assertWaits("the lost cluster itself came from an automatic recovery");
+    }
+
+    @Test
     void aGroupThatServesOrIsStillFormingIsNotDown() {
         tag = ClusterTag.parse("forming c1");
         assertFalse(Recovering.isDown(seen()));
