@@ -169,7 +169,7 @@ public record Observation(
                 clusters);
     }
 
-    Observation with(ClusterTag other) {
+    public Observation with(ClusterTag other) {
         Group tagged = group.withTag(other);
         return new Observation(
                 now,

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -23,7 +24,6 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
-import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.advice.Fix;

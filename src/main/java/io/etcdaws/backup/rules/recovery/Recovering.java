@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.recovery;
 
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
@@ -11,7 +12,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Recovery;
-import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;

@@ -3,7 +3,6 @@ package io.etcdaws.membership.rules.advice;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.RestoredClusterLoss;
 import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;

@@ -1,5 +1,9 @@
-package io.etcdaws.model;
+package io.etcdaws.membership.rules.advice;
 
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
