@@ -104,8 +104,12 @@ public final class Restore implements Closeable {
         }
     }
 
-    /** Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token. */
-    public record Target(Path dataDirectory, ReplaceableData present, Policy policy) {
+    /**
+     * Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
+     *
+     * @param usesPasswords whether this node logs in with a password, so that applications probably do so, too
+     */
+    public record Target(Path dataDirectory, ReplaceableData present, Policy policy, boolean usesPasswords) {
         public static Target toRead(Settings settings) {
             Path directory = settings.dataDirectory().path();
             return new Target(
@@ -114,7 +118,8 @@ public final class Restore implements Closeable {
                             directory,
                             EtcdData.Origin.SETTING,
                             settings.dataDirectory().log()),
-                    settings.policy());
+                    settings.policy(),
+                    settings.etcd().username().isPresent());
         }
 
         /** Data is only replaced on a member, and in a directory that the operator has configured. */
@@ -158,6 +163,7 @@ public final class Restore implements Closeable {
     private final Fencing fencing;
     private final Request request;
     private final Gate gate;
+    private final boolean usesPasswords;
 
     public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request) throws IOException {
         this(ports, tool, target, request, Gate.OPEN);
@@ -165,6 +171,7 @@ public final class Restore implements Closeable {
 
     public Restore(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) throws IOException {
         this.gate = gate;
+        this.usesPasswords = target.usesPasswords();
         this.ports = ports;
         this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
@@ -389,6 +396,9 @@ public final class Restore implements Closeable {
         fencing.complete(restored, recovery, seen);
         new SafetySnapshots(ports, seen).saveFirst();
         ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
+        if (usesPasswords) {
+            ports.operator().say("Restart the applications that log in with a password. Their requests can hang until they log in again");
+        }
         // Until now, the same command would finish this restore, and not go back in time once more.
         data.cleanUp(restored);
     }

@@ -64,7 +64,7 @@ class NodeWithKeys extends FakePorts {
         try (Restore restore = new Restore(
                 ports(),
                 new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl),
-                new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)),
+                new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false),
                 new Restore.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
             restore.apply(restore.plan());
         }

@@ -104,7 +104,8 @@ abstract class RestoreFixture {
         Target target = new Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
-                Samples.policy(Role.MEMBER, false));
+                Samples.policy(Role.MEMBER, false),
+                false);
         Request request = new Request(
                 RestoreCall.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
                 SnapshotLocations.parseArgument(source),

@@ -19,12 +19,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Saves, records and restores under each documented way to configure etcd's ports, TLS and login. */
+/** Saves, records and restores under the ways to configure etcd's ports, TLS and login that {@code ClusterLifeIT} lacks. */
 class BackupConfigurationsIT extends RecordingTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "ports",
                 "ports by old variables",
                 "HTTP port",
                 "TLS for clients",
@@ -32,7 +31,6 @@ class BackupConfigurationsIT extends RecordingTest {
                 "TLS for peers",
                 "TLS by curl options, HTTP port, password, authentication",
                 "TLS for clients, TLS for peers, client certificates, token, authentication",
-                "password, authentication",
                 "password"
             })
     void savesRecordsAndRestores(String configuration) throws IOException, GeneralSecurityException {
@@ -80,10 +78,6 @@ class BackupConfigurationsIT extends RecordingTest {
 
     private void configure(LabNode node, String way) {
         switch (way) {
-            case "ports" ->
-                node.listening("http", 4001, "http", 7001)
-                        .with("ETCD_AWS_ETCD_CLIENT_PORT", "4001")
-                        .with("ETCD_AWS_ETCD_PEER_PORT", "7001");
             case "ports by old variables" ->
                 node.listening("http", 4001, "http", 7001)
                         .with("ETCD_CLIENT_PORT", "4001")

@@ -76,6 +76,7 @@ class ClusterLifeIT extends WholeProgramTest {
                 .with("ETCD_AWS_CHANGES_INTERVAL", "2s")
                 .without("ETCD_AWS_METADATA_WATCH_INTERVAL")
                 .without("ETCD_AWS_AWS_SCAN_MAX_AGE")
+                .with("ETCD_AWS_MEMBERSHIP_CONFIRM_AFTER", "3s")
                 .with("ETCD_AWS_RECONCILE_INTERVAL", "4s")
                 .with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s")
                 .with("ETCD_AWS_LOG_LEVEL", "info");

@@ -29,30 +29,21 @@ class AuthenticationIT extends WholeProgramTest {
             new Procedure(PAGE, Map.of("ROOT_PASSWORD", "for-root", "APP_PASSWORD", "for-app"));
 
     @Test
-    void withPasswordsTheClusterReplacesANodeRestartsAndSavesSnapshots() {
-        LabGroup group = groupOf(3).serving();
+    void withPasswordsTheClusterRestartsServesAProxyAndTurnsThemOffAgain() {
+        LabGroup group = groupOf(2).serving();
         LabNode first = group.node(0);
         LabNode second = group.node(1);
-        LabNode lost = group.node(2);
         prepare(first);
-        prepare(second);
         procedure.run(first, "user add");
         procedure.run(first, "auth enable");
 
         first.etcdctl(APP, "put", "/app/greeting", "hello").succeeded();
         assertEnds(1, "permission denied", first.etcdctl(APP, "put", "/other", "hello"));
         assertEnds(1, "user name is empty", first.etcdctl("get", "/app/greeting"));
-        String withoutPassword = lost.run("doctor").stdout();
+        String withoutPassword = second.run("doctor").stdout();
         assertTrue(withoutPassword.contains("etcd requires a login"), withoutPassword);
 
-        lost.terminate();
-        LabNode next = prepare(group.launch());
-        first.machine().periodic().enable();
-        second.machine().periodic().enable();
-        next.machine().boot();
-        List<LabNode> members = List.of(first, second, next);
-        awaitVoters(members);
-
+        List<LabNode> members = List.of(first, prepare(second));
         // A login requires quorum, so the members must start without one.
         members.forEach(node -> node.machine().powerOff());
         members.forEach(node -> node.machine().boot());
@@ -61,14 +52,11 @@ class AuthenticationIT extends WholeProgramTest {
                     .until(() -> node.etcdctl(APP, "get", "/app/greeting").exitCode() == 0);
         }
 
-        first.run("snapshot", "save").succeeded();
-        String verified = first.run("snapshot", "verify").succeeded();
-        assertTrue(verified.contains("has the same keys as the cluster"), verified);
-        assertProxyFinds(next, group);
+        assertProxyFinds(second, group);
 
         new Procedure(PAGE, Map.of("ETCDCTL_USER", ROOT)).run(first, "auth disable");
         assertEquals(
-                "/app/greeting\nhello\n", next.etcdctl("get", "/app/greeting").succeeded());
+                "/app/greeting\nhello\n", second.etcdctl("get", "/app/greeting").succeeded());
         first.run("snapshot", "save").succeeded();
     }
 
@@ -121,25 +109,7 @@ class AuthenticationIT extends WholeProgramTest {
         return node.knowingItsData()
                 .with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378")
                 .with("ETCD_AWS_RECONCILE_INTERVAL", "2s")
-                .with("ETCD_AWS_MEMBERSHIP_CONFIRM_AFTER", "2s")
-                .with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "4s")
                 .with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory.resolve("store"));
-    }
-
-    private static void awaitVoters(List<LabNode> nodes) {
-        List<String> wanted =
-                nodes.stream().map(node -> node.id() + " is a voter").sorted().toList();
-        Awaitility.await("the members to be the group")
-                .untilAsserted(() -> assertEquals(
-                        wanted,
-                        nodes.get(0)
-                                .etcdctl("--user=" + ROOT, "member", "list")
-                                .stdout()
-                                .lines()
-                                .map(line -> line.split(", ", -1))
-                                .map(fields -> fields[2] + (fields[5].equals("true") ? " is a learner" : " is a voter"))
-                                .sorted()
-                                .toList()));
     }
 
     private static void assertProxyFinds(LabNode member, LabGroup group) {

@@ -89,7 +89,7 @@ abstract class SimulatedPorts
     }
 
     static Restore.Target target(Path directory, ReplaceableData data) {
-        return new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false));
+        return new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
     }
 
     /** With {@code --yes}. */
