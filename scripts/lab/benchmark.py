@@ -29,6 +29,7 @@ from benchmarks.clients import clients
 from benchmarks.compare import compare
 from benchmarks.etcd_client import Writer, ask, encode, fill, healthy
 from benchmarks.lab import AWS_CLI, KEYS, Lab, javas
+from benchmarks.leases import leases
 from benchmarks.namespace import namespace
 from benchmarks.recovery import recovery
 from benchmarks.release import release, release_backup
@@ -370,7 +371,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "once": once, "probe": probe, "memory": memory, "jar": jar, "decide": decide, "wait": wait,
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
-    "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup,
+    "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
 }  # fmt: skip
 
 

@@ -1,4 +1,4 @@
-"""The clients of the row `changes` of scripts/benchmark. They use plain sockets, so that they leave the processors to what is measured."""
+"""The clients of the rows `changes` and `leases` of scripts/benchmark. They use plain sockets, so that they leave the processors to what is measured."""
 
 import asyncio
 import json
@@ -21,6 +21,9 @@ VALUE_BYTES = 500
 # Below what etcd can do. At its limit, latency would only show the queue of the clients.
 REVISIONS_PER_SECOND = 2000
 
+# For each revision of a client, the paths and bodies of its requests.
+Requests = Iterator[list[tuple[str, dict[str, Any]]]]
+
 
 @dataclass
 class Recorded:
@@ -33,8 +36,8 @@ class Recorded:
     per_second: float
 
 
-def requests(client: int, revisions: int) -> Iterator[list[tuple[str, dict[str, Any]]]]:
-    """The requests for each revision. Of 20, one puts a key with a new lease, two are transactions, and one deletes."""
+def requests(client: int, revisions: int) -> Requests:
+    """Of 20 revisions, one puts a key with a new lease, two are transactions, and one deletes."""
     chance = random.Random(client)
 
     def put(size: int) -> dict[str, Any]:
@@ -59,8 +62,10 @@ def requests(client: int, revisions: int) -> Iterator[list[tuple[str, dict[str, 
 class Workload:
     """Writes to one etcd, and keeps the time of each answer."""
 
-    def __init__(self, address: str, revisions: int) -> None:
-        self.address, self.revisions = address, revisions
+    def __init__(
+        self, address: str, revisions: int, steps: Callable[[int, int], Requests] = requests, clients: int = CLIENTS, rate: int = REVISIONS_PER_SECOND
+    ) -> None:
+        self.address, self.revisions, self.steps, self.clients, self.rate = address, revisions, steps, clients, rate
         self.acknowledged: list[tuple[int, float]] = []
         self.took: list[float] = []
         self.saved_at: list[tuple[int, float]] = []
@@ -90,7 +95,7 @@ class Workload:
 
     async def write_all(self, sample: Callable[[], object]) -> None:
         start = time.perf_counter()
-        clients = asyncio.gather(*(self.write(client, start + client / REVISIONS_PER_SECOND) for client in range(CLIENTS)))
+        clients = asyncio.gather(*(self.write(client, start + client / self.rate) for client in range(self.clients)))
         while not clients.done():
             sample()
             await asyncio.sleep(0.05)
@@ -98,8 +103,8 @@ class Workload:
 
     async def write(self, client: int, start: float) -> None:
         reader, writer = await asyncio.open_connection(self.address, 2379)
-        for number, step in enumerate(requests(client, self.revisions // CLIENTS)):
-            await asyncio.sleep(start + number * CLIENTS / REVISIONS_PER_SECOND - time.perf_counter())
+        for number, step in enumerate(self.steps(client, self.revisions // self.clients)):
+            await asyncio.sleep(start + number * self.clients / self.rate - time.perf_counter())
             for path, body in step:
                 text = json.dumps(body)
                 sent = time.perf_counter()

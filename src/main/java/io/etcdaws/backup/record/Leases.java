@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
 final class Leases {
     private static final Logger log = LoggerFactory.getLogger(Leases.class);
     private static final int MOST_KNOWN = 10_000;
+    /** Each request needs a connection of its own. */
+    static final int MOST_ASKED_AHEAD = 32;
     /** Only a leader answers. Without one, the changes must not wait for each of their leases. */
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
     /** The lease of a lock loses its only key each time, and the changes wait for each question. */
@@ -40,6 +43,7 @@ final class Leases {
     private final Map<Long, Answer> known = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Integer, Long> anchors = new HashMap<>();
     private final Set<Long> unanswered = new LinkedHashSet<>();
+    private final Map<Long, CompletableFuture<OptionalLong>> askedAhead = new HashMap<>();
     private Optional<Instant> failedAt = Optional.empty();
     /** A later revision shows that the cluster has a leader again. */
     private long leaderlessUpTo;
@@ -52,9 +56,27 @@ final class Leases {
         this.monotonic = monotonic;
     }
 
+    /** Sends the request for a new lease, whose change has arrived and is recorded later. Does not block. */
+    void askAhead(long lease) {
+        if (lease != 0 && mayAskAhead() && !known.containsKey(lease)) {
+            askedAhead.computeIfAbsent(
+                    lease, id -> member.timeToLiveWithoutLogin(id).toCompletableFuture());
+        }
+    }
+
+    boolean mayAskAhead() {
+        return failedAt.isEmpty() && askedAhead.size() < MOST_ASKED_AHEAD;
+    }
+
+    boolean awaitsAnswer(long lease) {
+        CompletableFuture<OptionalLong> answer = askedAhead.get(lease);
+        return answer != null && !answer.isDone();
+    }
+
     /** Adds the lease of the next change to its batch, and the answers that earlier ones lack. */
     void record(KeyChange change, Batch batch) throws IOException {
         while (!unanswered.isEmpty() && mayAsk(change)) {
+            unanswered.stream().limit(MOST_ASKED_AHEAD).forEach(this::askAhead);
             ask(unanswered.iterator().next(), batch);
         }
         long lease = change.lease();
@@ -91,18 +113,35 @@ final class Leases {
 
     private OptionalLong ask(long lease, Batch batch) throws IOException {
         try {
-            OptionalLong seconds = member.timeToLive(lease);
+            OptionalLong seconds = awaitAnswer(lease);
             failedAt = Optional.empty();
             unanswered.remove(lease);
             batch.add(lease, seconds);
             return seconds;
         } catch (EtcdException e) {
             log.info("etcd does not tell the time to live of a lease, so it is recorded later: {}", e.getMessage());
+            // The other requests fail for the same reason, which must not count as a second failure.
+            askedAhead.clear();
             leaderlessUpTo = failedAt.isEmpty() ? presentRevision() : Long.MAX_VALUE;
             failedAt = Optional.of(monotonic.instant());
             postpone(lease, batch);
             return OptionalLong.empty();
         }
+    }
+
+    /** If etcd has refused the token, this one thread repeats the request, so only one login follows. */
+    private OptionalLong awaitAnswer(long lease) {
+        CompletableFuture<OptionalLong> answer = askedAhead.remove(lease);
+        if (answer != null) {
+            try {
+                return EtcdException.await(answer);
+            } catch (EtcdException e) {
+                if (e.kind() != EtcdException.Kind.DENIED) {
+                    throw e;
+                }
+            }
+        }
+        return member.timeToLive(lease);
     }
 
     private long presentRevision() {

@@ -31,6 +31,7 @@ final class WatchReader implements Closeable {
     private final ClusterId cluster;
     private final Timekeeper times;
     private final Leases leases;
+    private final WaitingChanges waiting;
     private final Overflow.Limits limits;
     private final Threads.Task<?> reader;
 
@@ -63,6 +64,7 @@ final class WatchReader implements Closeable {
         this.cluster = cluster;
         this.times = times;
         this.leases = leases;
+        this.waiting = new WaitingChanges(leases);
         this.limits = limits;
         this.batch = new Batch(cluster, after, limits);
         this.received = after;
@@ -138,19 +140,14 @@ final class WatchReader implements Closeable {
 
     private void readAfter(long after, Overlap overlap) {
         try {
-            while (end.isEmpty()) {
-                watch.read(change -> {
-                    changes.incrementAndGet();
-                    if (change.revision() > after) {
-                        add(change);
-                    } else {
-                        overlap.sentAgain(change);
-                    }
-                });
-                if (lock.isHeldByCurrentThread()) {
-                    endRevision();
+            readUntilEnd(change -> {
+                changes.incrementAndGet();
+                if (change.revision() > after) {
+                    accept(Optional.of(change));
+                } else {
+                    overlap.sentAgain(change);
                 }
-            }
+            });
         } catch (Watch.Compacted | KeyChange.TooLarge e) {
             end = Optional.of(new Gap(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
@@ -161,6 +158,45 @@ final class WatchReader implements Closeable {
             if (lock.isHeldByCurrentThread()) {
                 lock.unlock();
             }
+        }
+    }
+
+    /** No change waits while the watch is silent, or is dropped because the watch fails after it. */
+    private void readUntilEnd(Watch.Listener listener) throws IOException {
+        try {
+            while (end.isEmpty()) {
+                if (waiting.isEmpty() || watch.hasNextAnswerBegun()) {
+                    watch.read(listener);
+                    accept(Optional.empty());
+                } else {
+                    addFirstWaiting();
+                }
+            }
+        } finally {
+            while (end.isEmpty() && !waiting.isEmpty()) {
+                addFirstWaiting();
+            }
+        }
+    }
+
+    private void accept(Optional<KeyChange> entry) throws IOException {
+        waiting.add(entry);
+        while (waiting.isFirstDue()) {
+            addFirstWaiting();
+        }
+    }
+
+    private void addFirstWaiting() throws IOException {
+        try {
+            Optional<KeyChange> change = waiting.take();
+            if (change.isPresent()) {
+                add(change.get());
+            } else if (lock.isHeldByCurrentThread()) {
+                endRevision();
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            waiting.clear(); // A later entry would end the revision that lacks this change.
+            throw e;
         }
     }
 

@@ -269,6 +269,11 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
             }
 
             @Override
+            public CompletionStage<OptionalLong> timeToLiveWithoutLogin(long lease) {
+                return completedFuture(timeToLive(lease));
+            }
+
+            @Override
             public long usersVersion(OptionalLong last) {
                 return EtcdException.await(read(via, member -> 2L));
             }

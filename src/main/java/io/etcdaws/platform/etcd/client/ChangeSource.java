@@ -25,6 +25,9 @@ public interface ChangeSource {
     /** The seconds that a lease was granted for; empty if it has ended. */
     OptionalLong timeToLive(long lease);
 
+    /** The same for many requests at once. It does not block, and fails as {@code DENIED} if etcd requires another token. */
+    CompletionStage<OptionalLong> timeToLiveWithoutLogin(long lease);
+
     /**
      * A number that changes with the users and roles, and when authentication is switched on or off.
      *

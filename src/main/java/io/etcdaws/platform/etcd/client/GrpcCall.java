@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
@@ -76,7 +77,8 @@ record GrpcCall(
         return response.orTimeout(LONGEST_START.toSeconds(), TimeUnit.SECONDS)
                 .thenApply(answer -> {
                     requireSuccess(answer.getHeaders());
-                    return closing(bytes(answer), disconnect);
+                    AtomicLong unread = new AtomicLong();
+                    return closing(bytes(answer, unread), unread, disconnect);
                 })
                 .whenComplete((stream, failure) -> {
                     if (failure != null) {
@@ -85,12 +87,14 @@ record GrpcCall(
                 });
     }
 
-    private static InputStream closing(InputStream stream, Runnable disconnect) {
+    private static InputStream closing(InputStream stream, AtomicLong unread, Runnable disconnect) {
         return new BulkInputStream() {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
                 try {
-                    return stream.read(into, from, length);
+                    int count = stream.read(into, from, length);
+                    unread.addAndGet(-Math.max(count, 0));
+                    return count;
                 } catch (Exception e) {
                     // Pekko clears the interrupt, and throws it bare or as a failure of the stream.
                     if (e instanceof InterruptedException || e.getCause() instanceof InterruptedException) {
@@ -98,6 +102,12 @@ record GrpcCall(
                     }
                     throw e;
                 }
+            }
+
+            /** Pekko's stream always says 0. */
+            @Override
+            public int available() {
+                return (int) Math.min(unread.get(), Integer.MAX_VALUE);
             }
 
             @Override
@@ -116,11 +126,15 @@ record GrpcCall(
         return "POST " + url();
     }
 
-    private InputStream bytes(HttpResponse answer) {
+    private InputStream bytes(HttpResponse answer, AtomicLong unread) {
         Source<ByteString, ?> bytes = answer.entity() instanceof HttpEntity.Chunked chunked
                 ? chunked.getChunks().map(this::content)
                 : answer.entity().getDataBytes();
         return bytes.filter(part -> !part.isEmpty())
+                .map(part -> {
+                    unread.addAndGet(part.size());
+                    return part;
+                })
                 .runWith(StreamConverters.asInputStream(longestSilence), connections.system());
     }
 

@@ -35,6 +35,11 @@ public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implement
     }
 
     @Override
+    public CompletionStage<OptionalLong> timeToLiveWithoutLogin(long lease) {
+        return client.read(member, api -> api.timeToLiveWithoutLogin(lease));
+    }
+
+    @Override
     public long usersVersion(OptionalLong last) {
         return EtcdException.await(client.usersVersion(member, last));
     }

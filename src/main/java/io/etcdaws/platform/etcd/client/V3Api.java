@@ -29,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -152,7 +153,18 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
 
     /** The seconds that a lease was granted for; empty if it has ended. */
     CompletionStage<OptionalLong> timeToLive(long lease) {
-        return call("/kv/lease/timetolive", new EtcdJson().put("ID", Long.toString(lease)))
+        return timeToLive(lease, this::call);
+    }
+
+    /** See {@link ChangeSource#timeToLiveWithoutLogin}. */
+    CompletionStage<OptionalLong> timeToLiveWithoutLogin(long lease) {
+        Optional<String> token = conversation.connections().token();
+        return timeToLive(lease, (path, request) -> post(path, request, token).thenApply(HttpReply::orRefusal));
+    }
+
+    private static CompletionStage<OptionalLong> timeToLive(
+            long lease, BiFunction<String, EtcdJson, CompletionStage<HttpReply>> send) {
+        return send.apply("/kv/lease/timetolive", new EtcdJson().put("ID", Long.toString(lease)))
                 .thenApply(reply -> reply.readJson(answer -> answer.unsigned("grantedTTL")))
                 .thenApply(seconds -> seconds == 0 ? OptionalLong.empty() : OptionalLong.of(seconds));
     }

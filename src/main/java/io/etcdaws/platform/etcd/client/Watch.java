@@ -88,6 +88,11 @@ public final class Watch implements Closeable {
         }
     }
 
+    /** Whether some of the next answer has arrived, so that {@link #read} does not wait for another write. */
+    public boolean hasNextAnswerBegun() throws IOException {
+        return answers.available() > 0;
+    }
+
     private void requireCluster(ProtobufReader header) throws IOException {
         while (header.next()) {
             if (header.field() == Field.RESPONSE_HEADER_CLUSTER_ID && !new ClusterId(header.number()).equals(cluster)) {

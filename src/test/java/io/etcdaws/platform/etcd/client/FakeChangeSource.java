@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 
 /** A member whose every revision writes one key. Its watches speak etcd's protocol. */
 public final class FakeChangeSource implements ChangeSource {
-    private static final int REVISIONS_PER_ANSWER = 1000;
-
     public boolean isDown;
     public boolean isCutOff;
     public volatile Runnable beforeHash = () -> {};
@@ -35,7 +35,11 @@ public final class FakeChangeSource implements ChangeSource {
     public volatile long lease;
     public volatile int paddingBytes;
     public volatile Supplier<OptionalLong> timeToLive = OptionalLong::empty;
+    public volatile LongFunction<CompletionStage<OptionalLong>> timeToLiveWithoutLogin =
+            id -> CompletableFuture.supplyAsync(timeToLive, Runnable::run);
+    public volatile LongUnaryOperator leaseOfRevision = revision -> lease;
     public volatile int keysPerRevision = 1;
+    public volatile int revisionsPerAnswer = 1000;
 
     private final List<Answers> watches = new ArrayList<>();
     private long revision = 1;
@@ -118,6 +122,11 @@ public final class FakeChangeSource implements ChangeSource {
     }
 
     @Override
+    public CompletionStage<OptionalLong> timeToLiveWithoutLogin(long id) {
+        return timeToLiveWithoutLogin.apply(id);
+    }
+
+    @Override
     public long usersVersion(OptionalLong last) {
         return usersVersion;
     }
@@ -177,6 +186,13 @@ public final class FakeChangeSource implements ChangeSource {
             }
         }
 
+        @Override
+        public int available() {
+            synchronized (FakeChangeSource.this) {
+                return hasNews() ? 1 : 0;
+            }
+        }
+
         private void awaitNews() throws IOException {
             waits = true;
             try {
@@ -194,12 +210,12 @@ public final class FakeChangeSource implements ChangeSource {
 
         private ProtobufWriter events() {
             ProtobufWriter answer = new ProtobufWriter();
-            for (long end = Math.min(revision + 1, next + REVISIONS_PER_ANSWER); next < end; next++) {
+            for (long end = Math.min(revision + 1, next + revisionsPerAnswer); next < end; next++) {
                 ProtobufWriter key = new ProtobufWriter()
                         .bytes(1, ByteString.fromString("key"))
                         .number(3, next)
                         .number(4, 1)
-                        .number(6, lease)
+                        .number(6, leaseOfRevision.applyAsLong(next))
                         .bytes(
                                 5,
                                 ByteString.fromString(
