@@ -1,11 +1,13 @@
 package io.etcdaws.backup;
 
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.rules.BackupOwner;
+import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStores;
 import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.files.FileErrors;
@@ -30,12 +32,12 @@ public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration
     }
 
     @Override
-    public CompletionStage<EarlierBackup> find(Node self, String group) {
+    public CompletionStage<EarlierBackup> find(Node self, Group group) {
         return Threads.start("earlier-backup", () -> read(self, group)).result();
     }
 
     /** Blocks. */
-    public EarlierBackup read(Node self, String group) {
+    public EarlierBackup read(Node self, Group group) {
         String late = "the store did not answer within " + Describe.duration(limit);
         try {
             return Threads.within("list-backup", limit, late, () -> list(self, group));
@@ -44,9 +46,11 @@ public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration
         }
     }
 
-    private EarlierBackup list(Node self, String group) throws IOException {
+    private EarlierBackup list(Node self, Group group) throws IOException {
         try (SnapshotStore store = opener.apply(self)) {
-            return Snapshots.of(store, group)
+            return new StoredGroup(store, group.name())
+                    .ownedBy(BackupOwner.of(group))
+                    .snapshots()
                     .latestCluster()
                     .map(EarlierBackup::of)
                     .orElse(EarlierBackup.NONE);

@@ -52,7 +52,7 @@ public record BackupFacts(
         }
         URI location = settings.snapshots().location().get();
         SnapshotStore store = stores.apply(location);
-        Snapshots snapshots = Snapshots.of(store, seen.group().name());
+        Snapshots snapshots = Snapshots.of(store, seen);
         try {
             // A long history takes long to list, so one request first shows whether the store answers.
             Optional<SnapshotId> drilled = within(settings.aws().callTimeout(), location, snapshots::lastDrilled);
@@ -71,7 +71,7 @@ public record BackupFacts(
 
     private Stored read(Observation seen, URI location, SnapshotStore store, Optional<SnapshotId> drilled)
             throws IOException, CredentialsException {
-        Snapshots snapshots = Snapshots.of(store, seen.group().name());
+        Snapshots snapshots = Snapshots.of(store, seen);
         Instant now = triesToWrite ? snapshots.now() : Instant.now();
         Optional<ClusterId> serving = seen.clusters().view().map(ClusterView::id);
         Optional<SnapshotPoint> newest = snapshots.newest(
@@ -90,6 +90,7 @@ public record BackupFacts(
                         ? Optional.empty()
                         : new BackupInventory(new Backup(snapshots))
                                 .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
+                snapshots.group().filter().orElseThrow().findUnsafeNeighbor(),
                 newest.isEmpty() ? findLoss(snapshots) : Optional.empty(),
                 newest.isPresent() && settings.changes().interval().isPresent()
                         ? recording.of(snapshots, newest.get())

@@ -106,8 +106,7 @@ public record HealthCollector(
     private static Observation withEarlierBackup(Observation seen, Session session) {
         Settings settings = session.settings();
         return Forming.needsBackup(seen.group(), seen.peers(), seen.self(), settings.policy())
-                ? seen.with(EarlierBackupSearch.of(settings, session.system())
-                        .read(seen.self(), seen.group().name()))
+                ? seen.with(EarlierBackupSearch.of(settings, session.system()).read(seen.self(), seen.group()))
                 : seen;
     }
 

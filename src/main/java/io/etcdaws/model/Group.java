@@ -26,20 +26,21 @@ public record Group(
         List<Instance> instances,
         Optional<ClusterTag> clusterTag,
         Map<InstanceId, Integer> weights,
-        Optional<Pause> lastPause) {
+        Optional<Pause> lastPause,
+        ClusterTagKeys tagKeys) {
     public Group {
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
         weights = Map.copyOf(weights);
     }
 
-    /** A group whose desired capacity counts instances. */
+    /** A group with one cluster, whose desired capacity counts instances. */
     public Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
-        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty());
+        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), ClusterTagKeys.DEFAULT);
     }
 
     public Group withInstances(List<Instance> others) {
-        return new Group(name, desiredCapacity, others, clusterTag, weights, lastPause);
+        return new Group(name, desiredCapacity, others, clusterTag, weights, lastPause, tagKeys);
     }
 
     Group withTag(ClusterTag other) {

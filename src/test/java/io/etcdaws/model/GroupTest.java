@@ -39,7 +39,8 @@ class GroupTest {
             all.add(instance);
             weights.put(instance.id(), Math.abs(Integer.parseInt(weight)));
         }
-        Group group = new Group("etcd", capacity, all, Optional.empty(), weights, Optional.empty());
+        Group group =
+                new Group("etcd", capacity, all, Optional.empty(), weights, Optional.empty(), ClusterTagKeys.DEFAULT);
 
         assertEquals(instances, group.desiredInstances());
         assertEquals(forOneMore, group.capacityForOneMore());

@@ -21,7 +21,7 @@ public final class BackupStore implements AutoCloseable {
     }
 
     public Snapshots snapshots(Observation seen) {
-        return Snapshots.of(open(seen), seen.group().name());
+        return Snapshots.of(open(seen), seen);
     }
 
     /** The same location, for work that outlives this configuration. */

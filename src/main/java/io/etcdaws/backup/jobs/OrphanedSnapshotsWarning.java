@@ -63,7 +63,7 @@ public final class OrphanedSnapshotsWarning implements RoundListener {
         URI location = settings.snapshots().location().orElseThrow();
         try (SnapshotStore store =
                 SnapshotStores.open(location, settings, seen.self().region(), system)) {
-            new BackupInventory(new Backup(Snapshots.of(store, seen.group().name())))
+            new BackupInventory(new Backup(Snapshots.of(store, seen)))
                     .orphaned(Optional.empty(), seen.tag(), Instant.now())
                     .ifPresent(
                             earlier -> log.warn("this group is about to form an empty cluster: {}", earlier.problem()));

@@ -68,11 +68,16 @@ public final class BackupAccess implements RestorePorts.Stores {
             return opened(snapshots(seen).orElseThrow(), Optional.of(seen));
         }
         BackupUrl url = new BackupUrl(from.get(), this::store);
-        StoredGroup group = url.group();
+        StoredGroup group = groupAt(url);
         if (!url.asGroup().map(StoredGroup::toString).equals(Optional.of(group.toString()))) {
             session.terminal().errors().println(from.get() + " has one group: " + group);
         }
         return opened(group.snapshots(), Optional.empty());
+    }
+
+    @Override
+    public StoredGroup groupAt(BackupUrl url) throws IOException, CommandFailed {
+        return url.group().narrowedTo(session.settings().aws().clusterTagKey());
     }
 
     /** The location of a cluster that serves is no copy, and its nodes report on the recording themselves. */
@@ -81,6 +86,8 @@ public final class BackupAccess implements RestorePorts.Stores {
         if (seen.filter(it -> it.clusters().serves()).isEmpty()) {
             backup.absentChanges().ifPresent(session.terminal().errors()::println);
         }
+        session.atEnd(
+                () -> snapshots.group().remark().ifPresent(session.terminal().errors()::println));
         return new Opened(backup, seen);
     }
 
@@ -105,10 +112,7 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public Optional<Snapshots> snapshots(Observation seen) {
-        return session.settings()
-                .snapshots()
-                .location()
-                .map(location -> Snapshots.of(store(location), seen.group().name()));
+        return session.settings().snapshots().location().map(location -> Snapshots.of(store(location), seen));
     }
 
     @Override
@@ -134,7 +138,7 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     /** The group's snapshots as they are now, for a command that writes. */
     public Snapshots present(URI location, Observation seen) {
-        return Snapshots.of(presentStore(location), seen.group().name());
+        return Snapshots.of(presentStore(location), seen);
     }
 
     /** The store as it is now. Opening it requires no metadata and no group. */

@@ -2,9 +2,11 @@ package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.peersfile.StartLock;
@@ -84,6 +86,11 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
 
         SnapshotStore store(URI location);
+
+        /** The backup that a URL names. See {@link StoredGroup#narrowedTo}. */
+        default StoredGroup groupAt(BackupUrl url) throws IOException, CommandFailed {
+            return url.group();
+        }
     }
 
     /** Talks to this machine: its lock, its etcd and its clocks. */

@@ -36,12 +36,14 @@ final class SignFiles {
 
     private static final int MOST_FILES = 10_000;
 
+    private final StoredGroup group;
     private final SnapshotStore store;
     private final String directory;
     private final Duration maxLoss;
 
     SignFiles(StoredGroup group, Duration maxLoss) {
         this.maxLoss = maxLoss;
+        this.group = group;
         this.store = group.store();
         this.directory = "@alive/" + group.directory();
     }
@@ -72,6 +74,7 @@ final class SignFiles {
     private List<SignOfLife> listSince(Instant first) throws IOException {
         return store.listAfter(directory, TIME.format(first), MOST_FILES).stream()
                 .flatMap(name -> parse(name).stream())
+                .filter(sign -> group.has(sign.cluster()))
                 .toList();
     }
 

@@ -108,6 +108,7 @@ final class Chooser {
             noteUnexamined("cannot list the snapshots", e);
             return;
         }
+        backup.backup().files().group().remark().ifPresent(ports.operator()::warn);
         if (!(intent instanceof Intent.Named)) {
             add(backup.otherClusters(intent.until()));
         }

@@ -59,7 +59,7 @@ final class Search {
                 .snapshots(seen)
                 .map(Snapshots::group)
                 .map(group ->
-                        new Backup(Snapshots.of(patient(group.store()), group.name()), ports.operator()::progress)));
+                        new Backup(group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
         return ownBackup;
     }
 
@@ -138,7 +138,7 @@ final class Search {
                     new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
                     List.of(file.get()));
         }
-        StoredGroup group = url.orElseThrow().group();
+        StoredGroup group = ports.stores().groupAt(url.orElseThrow());
         Backup backup = new Backup(group.snapshots(), ports.operator()::progress);
         backup.absentChanges().ifPresent(ports.operator()::warn);
         Moment until = backup.catalog().readable().isEmpty()
@@ -247,6 +247,10 @@ final class Search {
         Optional<Backup> backup = ownBackup(seen);
         Optional<Snapshot> found =
                 backup.isEmpty() ? Optional.empty() : backup.get().find(id);
+        if (found.isPresent() && !backup.orElseThrow().files().group().has(id.cluster())) {
+            ports.operator()
+                    .warn("Snapshot " + id + " is not of this cluster, but of one with another group.cluster-tag");
+        }
         return found.map(it -> Source.stored(
                         BackupInventory.candidateOf(it),
                         it,

@@ -16,11 +16,16 @@ import java.util.stream.Stream;
  * @param agreedAt when the member had last agreed with a majority, as far as its node knew
  * @param suspect whether the member was found to differ, and had not agreed since this snapshot
  * @param confirmation empty if an earlier version has saved it, or if it was refuted
+ * @param clusterTag the {@code group.cluster-tag} of its cluster; empty if an earlier version has saved it
  */
 public record Provenance(
-        Optional<MemberId> member, Optional<Instant> agreedAt, boolean suspect, Optional<Confirmation> confirmation) {
+        Optional<MemberId> member,
+        Optional<Instant> agreedAt,
+        boolean suspect,
+        Optional<Confirmation> confirmation,
+        Optional<String> clusterTag) {
     public static final Provenance UNKNOWN =
-            new Provenance(Optional.empty(), Optional.empty(), false, Optional.empty());
+            new Provenance(Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty());
 
     /** Follows "because". */
     public static final String WHY_SUSPECT =
@@ -31,7 +36,7 @@ public record Provenance(
 
     /** Of a member that has last agreed at this time, if that is known. */
     public static Provenance agreed(Optional<Instant> at) {
-        return new Provenance(Optional.empty(), at, false, Optional.empty());
+        return new Provenance(Optional.empty(), at, false, Optional.empty(), Optional.empty());
     }
 
     /** Of this node's member, for a snapshot that is saved even if it differs. */
@@ -40,13 +45,17 @@ public record Provenance(
     }
 
     public Provenance savedBy(MemberId saver) {
-        return new Provenance(Optional.of(saver), agreedAt, suspect, confirmation);
+        return new Provenance(Optional.of(saver), agreedAt, suspect, confirmation, clusterTag);
+    }
+
+    public Provenance withClusterTag(Optional<String> key) {
+        return new Provenance(member, agreedAt, suspect, confirmation, key);
     }
 
     public Provenance with(Confirmation found) {
         return found instanceof Confirmation.Refuted
                 ? asSuspect()
-                : new Provenance(member, agreedAt, suspect, Optional.of(found));
+                : new Provenance(member, agreedAt, suspect, Optional.of(found), clusterTag);
     }
 
     public Optional<MemberId> confirmedBy() {
@@ -76,7 +85,7 @@ public record Provenance(
     }
 
     public Provenance asSuspect() {
-        return new Provenance(member, agreedAt, true, confirmation);
+        return new Provenance(member, agreedAt, true, confirmation, clusterTag);
     }
 
     /**

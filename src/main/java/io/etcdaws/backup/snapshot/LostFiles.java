@@ -41,7 +41,7 @@ final class LostFiles {
         this.versions = versions;
         List<FileVersion> files = new ArrayList<>();
         for (String cluster : versions.directories(group.directory())) {
-            if (SnapshotId.clusterOf(cluster).isPresent()) {
+            if (SnapshotId.clusterOf(cluster).filter(group::has).isPresent()) {
                 list(group.directory() + cluster + "/", "", files);
             }
         }

@@ -177,6 +177,7 @@ public record Snapshot(
         provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
         provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
         provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
+        provenance.clusterTag().ifPresent(key -> json.addProperty("clusterTag", key));
         quota.ifPresent(bytes -> json.addProperty("quota", bytes));
         usersVersion.ifPresent(version -> json.addProperty("usersVersion", version));
         times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
@@ -237,7 +238,8 @@ public record Snapshot(
                             text(json, "savedBy").map(MemberId::parseHex),
                             text(json, "agreedAt").map(Instant::parse),
                             new JsonPrimitive(true).equals(json.get("suspect")),
-                            confirmationIn(json)),
+                            confirmationIn(json),
+                            text(json, "clusterTag").map(String::intern)),
                     timesIn(json),
                     number(json, "quota"),
                     number(json, "usersVersion"));

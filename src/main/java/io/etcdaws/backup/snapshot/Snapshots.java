@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.etcdaws.backup.rules.BackupOwner;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.Retention;
 import io.etcdaws.backup.rules.SnapshotPoint;
@@ -17,7 +18,6 @@ import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URLEncoder;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,40 +57,48 @@ public final class Snapshots {
     private static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
 
+    private final StoredGroup group;
     private final SnapshotStore store;
     private final String prefix;
     private final boolean beforeRestore;
     private final Function<MemberSnapshot, Provenance> provenance;
     private final SuspectMarks marks;
 
-    private Snapshots(
-            SnapshotStore store,
-            String prefix,
-            boolean beforeRestore,
-            Function<MemberSnapshot, Provenance> provenance) {
+    private Snapshots(StoredGroup group, boolean beforeRestore, Function<MemberSnapshot, Provenance> provenance) {
+        this.group = group;
+        this.store = group.store();
+        this.prefix = group.directory();
         this.provenance = provenance;
         this.marks = new SuspectMarks(store, prefix);
         this.beforeRestore = beforeRestore;
-        this.store = store;
-        this.prefix = prefix;
     }
 
+    /** Those of all clusters in the group's directory. */
     public static Snapshots of(SnapshotStore store, String group) {
-        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, any -> Provenance.UNKNOWN);
+        return of(new StoredGroup(store, group));
+    }
+
+    /** Those of this node's cluster and its predecessors, without those of another cluster that shares the group. */
+    public static Snapshots of(SnapshotStore store, Observation seen) {
+        return of(new StoredGroup(store, seen.group().name()).ownedBy(BackupOwner.of(seen)));
+    }
+
+    static Snapshots of(StoredGroup group) {
+        return new Snapshots(group, false, any -> Provenance.UNKNOWN);
     }
 
     public StoredGroup group() {
-        return StoredGroup.of(store, prefix.substring(0, prefix.length() - 1));
+        return group;
     }
 
     /** The same, but what it saves is marked as the state before a restore. */
     public Snapshots beforeRestore() {
-        return new Snapshots(store, prefix, true, provenance);
+        return new Snapshots(group, true, provenance);
     }
 
     /** The same, but what it saves has this provenance, and is confirmed by other members. */
     public Snapshots from(Provenance member, Confirmer confirmer) {
-        return new Snapshots(store, prefix, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
+        return new Snapshots(group, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
     }
 
     /** The changes that were recorded between the snapshots of a cluster. */
@@ -101,6 +110,7 @@ public final class Snapshots {
     public List<ClusterId> recordedClusters() throws IOException {
         return store.directories(ChangeFiles.directoryOf(prefix)).stream()
                 .flatMap(name -> SnapshotId.clusterOf(name).stream())
+                .filter(group::has)
                 .toList();
     }
 
@@ -134,6 +144,7 @@ public final class Snapshots {
         List<String> names = store.list(
                 prefix,
                 (name, failure) -> SnapshotId.clusterOf(name.substring(prefix.length()))
+                        .filter(group::has)
                         .ifPresent(cluster -> unlisted.putIfAbsent(cluster, failure)));
         List<Snapshot> readable = new ArrayList<>();
         List<Catalog.Unreadable> unreadable = new ArrayList<>();
@@ -147,7 +158,33 @@ public final class Snapshots {
                 unreadable.add(new Catalog.Unreadable(id, e));
             }
         }
+        group.filter().ifPresent(it -> it.correctBy(readable));
+        readable.removeIf(it -> !group.has(it.id().cluster()));
+        unreadable.removeIf(it -> !group.has(it.id().cluster()));
         return new Catalog(readable, unreadable, unlisted);
+    }
+
+    /** The last description of a cluster by its name; empty if there is none that can be read. */
+    Optional<Snapshot> newestDescription(ClusterId cluster) throws IOException {
+        return ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals)
+                .findFirst()
+                .flatMap(this::readable);
+    }
+
+    /** The keys that the newest snapshots of some clusters name, sorted. */
+    Set<String> clusterTagsOf(List<ClusterId> clusters) {
+        return clusters.stream()
+                .flatMap(cluster -> clusterTagOf(cluster).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The {@code group.cluster-tag} that a cluster's newest snapshot names. */
+    Optional<String> clusterTagOf(ClusterId cluster) {
+        try {
+            return newestDescription(cluster).flatMap(it -> it.provenance().clusterTag());
+        } catch (IOException e) {
+            return Optional.empty(); // The catalog reports it.
+        }
     }
 
     /**
@@ -252,6 +289,7 @@ public final class Snapshots {
                 .map(name -> name.substring(prefix.length()).split("\\.", 2))
                 .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
                 .flatMap(parts -> SnapshotId.parse(parts[0]).stream())
+                .filter(id -> group.has(id.cluster()))
                 .distinct()
                 .sorted(NEWEST_FIRST);
     }
@@ -329,7 +367,10 @@ public final class Snapshots {
 
     /** Blocks while the other members are asked. */
     Provenance provenanceOf(MemberSnapshot sent) {
-        return provenance.apply(sent).savedBy(sent.from());
+        return provenance
+                .apply(sent)
+                .savedBy(sent.from())
+                .withClusterTag(group.filter().map(ClusterFilter::ownKey));
     }
 
     SnapshotWriter writer() {

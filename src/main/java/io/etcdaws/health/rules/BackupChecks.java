@@ -42,6 +42,7 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
                         CheckName.SNAPSHOTS,
                         earlier.problem().text(),
                         earlier.problem().fix()));
+        stored.unsafeNeighbor().ifPresent(it -> list.fail(CheckName.SNAPSHOTS, it.text(), it.fix()));
         list.end(
                 CheckName.SNAPSHOTS,
                 backups.newest().map(id -> "the newest is " + id).orElse(""));

@@ -10,6 +10,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -72,6 +73,7 @@ public final class Checkup {
             Backups backups,
             Optional<Instant> lastDrill,
             Optional<OrphanedSnapshots> orphaned,
+            Optional<Problem> unsafeNeighbor,
             Optional<BackupLoss> loss,
             Optional<RecordingHealth> recording,
             Optional<Check> bucket,
@@ -79,6 +81,7 @@ public final class Checkup {
         public static Stored unread(Backups backups, Optional<String> problem) {
             return new Stored(
                     backups,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.observe;
 
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,5 +13,5 @@ public interface BackupSource {
     BackupSource UNUSED = (self, group) -> CompletableFuture.completedFuture(EarlierBackup.UNREAD);
 
     /** Has a deadline. A failure of the store is part of the result. */
-    CompletionStage<EarlierBackup> find(Node self, String group);
+    CompletionStage<EarlierBackup> find(Node self, Group group);
 }

@@ -214,7 +214,7 @@ final class Observer {
         }
         progress.tell(Awaited.BACKUP);
         context.pipeToSelf(
-                ports.sources().backup().find(draft.self(), draft.group().name()),
+                ports.sources().backup().find(draft.self(), draft.group()),
                 (found, failure) ->
                         new BackupRead(failure == null ? found : EarlierBackup.unreadable(failure.toString())));
         return Supervisor.escalating(Command.class)

@@ -1,6 +1,7 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.Instance;
@@ -172,7 +173,13 @@ record GroupSearch(
         Optional<ClusterTag> tag =
                 Optional.ofNullable(tags.get(settings.clusterTagKey())).map(ClusterTag::parse);
         return new Group(
-                group.autoScalingGroupName(), group.desiredCapacity(), instances, tag, weighted, Pause.in(tags));
+                group.autoScalingGroupName(),
+                group.desiredCapacity(),
+                instances,
+                tag,
+                weighted,
+                Pause.in(tags),
+                ClusterTagKeys.in(tags, settings.clusterTagKey()));
     }
 
     private static Instance toInstance(String id, String state, String zone) {

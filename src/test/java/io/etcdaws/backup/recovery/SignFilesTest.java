@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.BackupOwner;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Seat;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -20,7 +22,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +50,20 @@ class SignFilesTest {
         assertEquals(
                 "1 voter i-0000000a\nfe learner unknown\nend\n",
                 Files.readString(file("2026-01-01T120010.000Z_c1_7.txt")));
+    }
+
+    @Test
+    void neitherReadsNorPrunesTheSignsOfAnotherClusterInTheGroup() throws IOException {
+        SignOfLife other = new SignOfLife(T0.plusSeconds(10), new ClusterId(0xe1), 900);
+        files().write(sign(0, 5), List.of(VOTER));
+        files().write(other, List.of(LEARNER));
+        BackupOwner owner =
+                new BackupOwner(ClusterTagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
+        SignFiles own = new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
+
+        assertEquals(new LastSigns(List.of(sign(0, 5)), List.of(VOTER)), own.read(T0.plusSeconds(20)));
+        own.prune(sign(3000, 6));
+        assertEquals(List.of(other), files().read(T0.plusSeconds(3000)).signs());
     }
 
     @Test

@@ -100,6 +100,7 @@ class CheckupTest {
                         Optional.of(lastDrill),
                         orphaned,
                         Optional.empty(),
+                        Optional.empty(),
                         recording,
                         Optional.empty(),
                         problem),

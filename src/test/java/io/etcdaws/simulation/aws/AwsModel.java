@@ -1,6 +1,7 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.Instance;
@@ -443,7 +444,15 @@ public final class AwsModel {
         Map<InstanceId, Integer> weights = new HashMap<>();
         instances.stream().filter(it -> weight > 1).forEach(it -> weights.put(it.id(), weight));
         history.add(new Moment(
-                world.time.now(), new Group("etcd", desired * weight, instances, tag, weights, Pause.in(otherTags))));
+                world.time.now(),
+                new Group(
+                        "etcd",
+                        desired * weight,
+                        instances,
+                        tag,
+                        weights,
+                        Pause.in(otherTags),
+                        ClusterTagKeys.DEFAULT)));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }

@@ -1,0 +1,121 @@
+package io.etcdaws.it.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.SecondCluster;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.ClusterTag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Two clusters share a group, and have the same {@code snapshot.location}. */
+class SharedLocationIT extends RecordingTest {
+    private static final String FIRST_TAG = "etcd-aws:cluster-id";
+    private static final String LOCATION = "ETCD_AWS_SNAPSHOT_LOCATION";
+    private static final String UNSAFE = "may prune or restore this cluster's backup";
+
+    private final List<LabNode> seconds = new ArrayList<>();
+
+    @AfterEach
+    void closeSecondClusters() {
+        seconds.forEach(LabNode::close);
+    }
+
+    @Test
+    void eachUsesOnlyItsOwnBackupAlsoAfterTheGroupHasLostItsTags() {
+        LabGroup group = groupOf(1);
+        LabNode main = backedUp(group.node(0));
+        LabNode events = secondBeside(main, group);
+        String mainId = startAndSave(main, "main", group, FIRST_TAG);
+        String eventsId = startAndSave(events, "events", group, SecondCluster.TAG);
+
+        assertUsesOnly(mainId, eventsId, main);
+        assertUsesOnly(eventsId, mainId, events);
+
+        programs.forEach(RecordingTest::kill);
+        events.close();
+        LabNode newMain = backedUp(loseAll(group));
+        LabNode newEvents = secondBeside(newMain, group);
+        Stream.of(FIRST_TAG, SecondCluster.TAG).forEach(tag -> group.cloud().tag(tag, ""));
+        String url = main.variable(LOCATION).replaceFirst("/$", "") + "/" + group.name();
+        assertSays(newMain.run("snapshot", "restore", url, "--dry-run").succeeded(), mainId + "/");
+        for (LabNode node : List.of(newMain, newEvents)) {
+            restoreOn(node.with("ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS", "true"));
+        }
+
+        assertEquals("owner\nmain\n", ask(newMain, "get owner").succeeded());
+        assertEquals("owner\nevents\n", ask(newEvents, "get owner").succeeded());
+    }
+
+    @Test
+    void namesANeighborWithAnEarlierVersionUntilEitherFixIsFollowed() {
+        LabGroup group = groupOf(1);
+        LabNode main = backedUp(group.node(0));
+        LabNode events = secondBeside(main, group).withRelease("67242f7f");
+        startAndSave(main, "main", group, FIRST_TAG);
+        String eventsId = startAndSave(events, "events", group, SecondCluster.TAG);
+        kill(programs.get(1));
+
+        String status = main.run("status").stdout();
+        assertSays(status, UNSAFE, eventsId, "a snapshot.location of its own");
+        assertFalse(status.contains("snapshot restore"), status);
+
+        String shared = main.variable(LOCATION);
+        main.with(LOCATION, directory.resolve("own").toUri().toString());
+        main.run("snapshot", "save").succeeded();
+        assertFalse(main.run("status").stdout().contains(UNSAFE));
+
+        main.with(LOCATION, shared);
+        events.upgrade();
+        assertSays(events.run("snapshot", "list").succeeded(), eventsId + "/");
+        events.run("snapshot", "save").succeeded();
+        assertFalse(main.run("status").stdout().contains(UNSAFE));
+    }
+
+    private LabNode secondBeside(LabNode first, LabGroup group) {
+        LabNode second = backedUp(SecondCluster.beside(first, group, directory));
+        seconds.add(second);
+        return second;
+    }
+
+    /** Returns the cluster's id. A later cluster has the newer snapshot and the higher revision. */
+    private String startAndSave(LabNode node, String value, LabGroup group, String tagKey) {
+        node.decideAndStartEtcd();
+        awaitSaid(periodicMode(node), RECORDING);
+        programs.forEach(each -> ask(node, "put owner " + value).succeeded());
+        node.run("snapshot", "save").succeeded();
+        return Awaitility.await("the tag " + tagKey)
+                .until(
+                        () -> ClusterTag.parse(
+                                Objects.toString(group.cloud().tags().get(tagKey), "")),
+                        tag -> tag.hasId() && !tag.forming())
+                .cluster();
+    }
+
+    private static void assertUsesOnly(String own, String other, LabNode node) {
+        String status = node.run("status").stdout();
+        assertSays(status, own);
+        assertFalse(status.contains("snapshot restore") || status.contains(other), status);
+
+        Processes.Result list = node.run("snapshot", "list");
+        assertSays(list.succeeded(), own + "/");
+        assertFalse(list.stdout().contains(other), list::toString);
+        assertSays(list.stderr(), "left alone: " + other);
+    }
+
+    private static Processes.Result ask(LabNode node, String command) {
+        int port = node.peerUrl().endsWith(":2380") ? 2379 : SecondCluster.CLIENT_PORT;
+        return Processes.shell(
+                Etcd.CURRENT.binary("etcdctl") + " --endpoints=" + node.address() + ":" + port + " " + command);
+    }
+}
