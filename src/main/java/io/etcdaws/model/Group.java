@@ -7,6 +7,7 @@ import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,33 @@ public record Group(
         Optional<ClusterTag> clusterTag,
         Map<InstanceId, Integer> weights,
         Optional<Pause> lastPause,
-        ClusterTagKeys tagKeys) {
+        TagKeys tagKeys) {
+    /**
+     * Tells apart the clusters that share a group. Each has a tag with its own key.
+     *
+     * @param own this node's {@code group.cluster-tag}
+     * @param others the group's other tags that name a cluster by its id, by their keys
+     */
+    public record TagKeys(String own, Map<String, ClusterTag> others) {
+        /** A group with one cluster, and the default key. */
+        public static final TagKeys DEFAULT = new TagKeys("etcd-aws:cluster-id", Map.of());
+
+        public TagKeys {
+            others = Map.copyOf(others);
+        }
+
+        public static TagKeys in(Map<String, String> tags, String own) {
+            Map<String, ClusterTag> others = new HashMap<>();
+            tags.forEach((key, value) -> {
+                ClusterTag tag = ClusterTag.parse(value);
+                if (!key.equals(own) && tag.hasId()) {
+                    others.put(key, tag);
+                }
+            });
+            return new TagKeys(own, others);
+        }
+    }
+
     public Group {
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
@@ -36,7 +63,7 @@ public record Group(
 
     /** A group with one cluster, whose desired capacity counts instances. */
     public Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
-        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), ClusterTagKeys.DEFAULT);
+        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), TagKeys.DEFAULT);
     }
 
     public Group withInstances(List<Instance> others) {

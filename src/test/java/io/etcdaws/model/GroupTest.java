@@ -40,7 +40,7 @@ class GroupTest {
             weights.put(instance.id(), Math.abs(Integer.parseInt(weight)));
         }
         Group group =
-                new Group("etcd", capacity, all, Optional.empty(), weights, Optional.empty(), ClusterTagKeys.DEFAULT);
+                new Group("etcd", capacity, all, Optional.empty(), weights, Optional.empty(), Group.TagKeys.DEFAULT);
 
         assertEquals(instances, group.desiredInstances());
         assertEquals(forOneMore, group.capacityForOneMore());

@@ -1,7 +1,6 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -21,7 +20,7 @@ import java.util.stream.Stream;
  * @param tag the group's tag with the own key
  * @param running the clusters on this node's ports and in its data directory
  */
-public record BackupOwner(ClusterTagKeys keys, Optional<ClusterTag> tag, Set<ClusterId> running) {
+public record BackupOwner(Group.TagKeys keys, Optional<ClusterTag> tag, Set<ClusterId> running) {
     public static BackupOwner of(Observation seen) {
         return new BackupOwner(
                 seen.group().tagKeys(),
@@ -38,7 +37,7 @@ public record BackupOwner(ClusterTagKeys keys, Optional<ClusterTag> tag, Set<Clu
 
     /** For a backup that is read without its group. */
     public static BackupOwner withKey(String key) {
-        return new BackupOwner(new ClusterTagKeys(key, Map.of()), Optional.empty(), Set.of());
+        return new BackupOwner(new Group.TagKeys(key, Map.of()), Optional.empty(), Set.of());
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.Instance;
@@ -179,7 +178,7 @@ record GroupSearch(
                 tag,
                 weighted,
                 Pause.in(tags),
-                ClusterTagKeys.in(tags, settings.clusterTagKey()));
+                Group.TagKeys.in(tags, settings.clusterTagKey()));
     }
 
     private static Instance toInstance(String id, String state, String zone) {

@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.recovery.Seat;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.DirectoryStore;
-import io.etcdaws.model.ClusterTagKeys;
+import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -58,7 +58,7 @@ class SignFilesTest {
         files().write(sign(0, 5), List.of(VOTER));
         files().write(other, List.of(LEARNER));
         BackupOwner owner =
-                new BackupOwner(ClusterTagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
+                new BackupOwner(Group.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
         SignFiles own = new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
 
         assertEquals(new LastSigns(List.of(sign(0, 5)), List.of(VOTER)), own.read(T0.plusSeconds(20)));

@@ -17,7 +17,6 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -195,7 +194,7 @@ class SharedLocationTest {
     private Group group(String key) {
         Optional<ClusterTag> tag = Optional.ofNullable(tags.get(key)).map(ClusterTag::parse);
         return new Group(
-                "etcd", 1, List.of(Samples.instance(1)), tag, Map.of(), Optional.empty(), ClusterTagKeys.in(tags, key));
+                "etcd", 1, List.of(Samples.instance(1)), tag, Map.of(), Optional.empty(), Group.TagKeys.in(tags, key));
     }
 
     private Observation seen(String key) {

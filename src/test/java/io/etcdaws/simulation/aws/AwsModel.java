@@ -1,7 +1,6 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ClusterTagKeys;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.Instance;
@@ -452,7 +451,7 @@ public final class AwsModel {
                         tag,
                         weights,
                         Pause.in(otherTags),
-                        ClusterTagKeys.DEFAULT)));
+                        Group.TagKeys.DEFAULT)));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }
