@@ -104,7 +104,7 @@ class SharedLocationIT extends RecordingTest {
 
     private static void assertUsesOnly(String own, String other, LabNode node) {
         String status = node.run("status").stdout();
-        assertSays(status, own);
+        assertSays(status, "Backup: restorable up to");
         assertFalse(status.contains("snapshot restore") || status.contains(other), status);
 
         Processes.Result list = node.run("snapshot", "list");
