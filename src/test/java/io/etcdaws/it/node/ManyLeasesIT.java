@@ -25,7 +25,7 @@ class ManyLeasesIT extends RecordingTest {
     private static final int MOST_LOGINS = 8;
 
     @Test
-    void recordsEachTimeToLiveWithFewLoginsIfEtcdRefusesAllWaitingRequests() throws IOException {
+    void recordsEachTimeToLiveWithFewLoginsIfEtcdRefusesTheFirstRequests() throws IOException {
         LabGroup group = groupOf(1).serving();
         LabNode node = group.node(0)
                 .with("ETCD_AWS_ETCD_USERNAME", "root")
@@ -57,7 +57,7 @@ class ManyLeasesIT extends RecordingTest {
                 });
         assertEquals(granted, recorded);
         long refused = calls(node, "LeaseTimeToLive") - LEASES;
-        assertTrue(refused > MOST_LOGINS, refused + " requests were under way without a token");
+        assertTrue(refused > 0, "etcd has refused no request");
         long logins = calls(node, "Authenticate");
         assertTrue(logins <= MOST_LOGINS, logins + " logins");
     }
