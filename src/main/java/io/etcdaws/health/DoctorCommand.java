@@ -5,12 +5,15 @@ import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.DataComparison;
+import io.etcdaws.health.rules.InstalledEtcdChecks;
 import io.etcdaws.health.rules.Upgrade;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.EtcdTrial;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -26,6 +29,7 @@ import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,7 +73,7 @@ public final class DoctorCommand implements Query {
             HealthCollector.Health health =
                     HealthCollector.collect(HealthCollector.Purpose.DOCTOR, session, cluster.observe(), false);
             Observation seen = health.seen();
-            List<Check> checks = new ArrayList<>(health.checks());
+            List<Check> checks = new ArrayList<>(withInstalledEtcd(health));
             compareData(seen, cluster).ifPresent(compared -> {
                 checks.removeIf(earlier -> earlier.name() == compared.name());
                 checks.add(compared);
@@ -93,6 +97,25 @@ public final class DoctorCommand implements Query {
                             CheckName.CERTIFICATES,
                             e,
                             Fix.of("correct etcd.tls, etcd.peer-tls or etcd.password-file, and run this as root"))));
+        }
+    }
+
+    /** A proxy needs no etcd, and a container may not see it. */
+    private static List<Check> withInstalledEtcd(HealthCollector.Health health) {
+        Optional<EtcdTrial> etcd = EtcdTrial.withInstalledEtcd();
+        if (health.policy().role() != Policy.Role.MEMBER || etcd.isEmpty()) {
+            return health.checks();
+        }
+        return new InstalledEtcdChecks(
+                        health.seen(), etcd.get().program().toString(), versionOf(etcd.get()), EtcdTool.findProblem())
+                .addTo(health.checks());
+    }
+
+    private static Optional<String> versionOf(EtcdTrial etcd) {
+        try {
+            return Optional.of(etcd.version());
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 

@@ -5,6 +5,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Trial.Outcome;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ScratchProcess;
@@ -20,8 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Tries whether the installed etcd starts with a copy of this node's data. */
@@ -52,17 +51,14 @@ public record EtcdTrial(Path program) {
         }
     }
 
-    private String version() throws IOException {
+    /** With its patch level. */
+    public String version() throws IOException {
         String said = ChildProcess.run(
                         EtcdTool.process(List.of(program.toString(), "--version")),
                         Duration.ofSeconds(30),
                         "Check the installation of etcd")
                 .output();
-        Matcher version = Pattern.compile("etcd Version: (\\d\\S+)").matcher(said);
-        if (!version.find()) {
-            throw new IOException(program + " does not tell its version");
-        }
-        return version.group(1);
+        return EtcdVersion.printedIn(said).orElseThrow(() -> new IOException(program + " does not tell its version"));
     }
 
     private static Path placeFor(DataFiles files) throws IOException {

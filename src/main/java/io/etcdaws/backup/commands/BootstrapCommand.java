@@ -48,7 +48,7 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                                 "etcd-aws.bootstrap.restore-from is not set (ETCD_AWS_BOOTSTRAP_RESTORE_FROM): set it to s3://bucket/prefix/GROUP"));
         FirstRestore restore = new FirstRestore(
                 RestorePorts.of(session),
-                EtcdTool.find(),
+                EtcdTool::find,
                 Restore.Target.toReplace(settings),
                 Restore.Request.unattended(
                         RestoreCall.of(source.url()).acceptingLoss(source.acceptsLoss()),

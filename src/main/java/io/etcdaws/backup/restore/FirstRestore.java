@@ -18,8 +18,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Gives a new group its first data. All nodes run this: one restores, and the others wait. {@link NewGroup} decides. */
-public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target target, Restore.Request request) {
+/**
+ * Gives a new group its first data. All nodes run this: one restores, and the others wait. {@link NewGroup} decides.
+ *
+ * @param tool only the node that restores needs it
+ */
+public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Target target, Restore.Request request) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     /** A failure ends the creation of a stack, and may only be a late answer of AWS. */
@@ -89,7 +93,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool tool, Restore.Target tar
         UsedOnce gate = new UsedOnce(
                 ports.stores().snapshotsForSaving(seen).orElseThrow(),
                 request.call().source());
-        try (Restore restore = new Restore(ports, tool, target, request, gate)) {
+        try (Restore restore = new Restore(ports, tool.find(), target, request, gate)) {
             return restore.apply(restore.plan());
         }
     }

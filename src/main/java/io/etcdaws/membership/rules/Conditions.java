@@ -256,7 +256,7 @@ public final class Conditions {
                 versions.merge(version, member.toString(), (some, more) -> some + ", " + more);
             }
         }
-        if (versions.size() > 1 && !areConsecutive(versions.firstKey(), versions.lastKey())) {
+        if (versions.size() > 1 && !versions.firstKey().isNextTo(versions.lastKey())) {
             add(
                     Kind.VERSION_SKEW,
                     "the members run etcd versions that are not supported in one cluster: "
@@ -266,13 +266,6 @@ public final class Conditions {
                     "upgrade all members to the same version, one minor version at a time:"
                             + " https://etcd.io/docs/latest/upgrades/upgrading-etcd/");
         }
-    }
-
-    /** Versions 2.3 and 3.0 are consecutive. */
-    private static boolean areConsecutive(EtcdVersion oldest, EtcdVersion newest) {
-        return oldest.major() == newest.major()
-                ? newest.minor() - oldest.minor() <= 1
-                : oldest.equals(new EtcdVersion(2, 3)) && newest.equals(new EtcdVersion(3, 0));
     }
 
     private void checkFewZones() {

@@ -77,6 +77,10 @@ public final class OwnCommand {
         return own("history --namespace", namespace);
     }
 
+    public static ShellCommand installEtcd(String version) {
+        return own("setup --again --etcd", version);
+    }
+
     public static ShellCommand setQuota(long bytes) {
         return own("setup --again --etcd-set", "ETCD_QUOTA_BACKEND_BYTES=" + bytes);
     }

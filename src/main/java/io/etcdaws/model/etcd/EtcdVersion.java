@@ -1,11 +1,18 @@
 package io.etcdaws.model.etcd;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A version of etcd, without the patch level. */
 public record EtcdVersion(int major, int minor) {
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(?:\\.(\\d{1,9}))?(\\D.*)?");
+    private static final Pattern PRINTED = Pattern.compile("(?:etcd Version|etcdctl version): (\\d\\S+)");
+
+    /** The version with its patch level in the output of {@code etcd --version} or {@code etcdctl version}. */
+    public static Optional<String> printedIn(String output) {
+        return PRINTED.matcher(output).results().map(found -> found.group(1)).findFirst();
+    }
 
     /** Reads a version. Unreadable text counts as the oldest version. */
     public static EtcdVersion parse(String text) {
@@ -30,6 +37,13 @@ public record EtcdVersion(int major, int minor) {
 
     public boolean atLeast(int otherMajor, int otherMinor) {
         return major > otherMajor || (major == otherMajor && minor >= otherMinor);
+    }
+
+    /** Whether etcd supports a newer version beside this one: it is the same, or the next. Version 3.0 follows 2.3. */
+    public boolean isNextTo(EtcdVersion newer) {
+        return major == newer.major
+                ? newer.minor - minor <= 1
+                : equals(new EtcdVersion(2, 3)) && newer.equals(new EtcdVersion(3, 0));
     }
 
     @Override

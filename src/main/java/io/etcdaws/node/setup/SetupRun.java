@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -80,6 +81,17 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
                 proxy.install(lasting);
             }
             return proxy;
+        });
+    }
+
+    /** Makes all checks, and gives their warnings. */
+    public SetupPlan plan() throws CommandFailed, Misuse {
+        return attempt(() -> {
+            SetupPlan plan = new SetupPlanner(host, options).plan(!reports);
+            if (!options.isProxy()) {
+                new EtcdutlCheck(host, plan.etcd().map(EtcdRelease::programs).orElse(Map.of())).warn();
+            }
+            return plan;
         });
     }
 

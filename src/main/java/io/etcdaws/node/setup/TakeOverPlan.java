@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +54,12 @@ record TakeOverPlan(
                 .flatMap(List::stream)
                 .distinct()
                 .toList());
-        for (String program : etcd.links().values()) {
-            EtcdUser.of(host.machine()).requireNoAccess(program);
+        Map<String, Path> linked = new HashMap<>();
+        for (Map.Entry<String, String> link : etcd.links().entrySet()) {
+            EtcdUser.of(host.machine()).requireNoAccess(link.getValue());
+            linked.put(link.getKey(), host.path(link.getValue()));
         }
+        new EtcdutlCheck(host, linked).warn();
         List<String> words = new ArrayList<>();
         derived.settings().forEach(it -> words.addAll(List.of(it.option(), it.name() + "=" + it.value())));
         words.addAll(given);

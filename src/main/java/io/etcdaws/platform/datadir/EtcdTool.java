@@ -1,6 +1,9 @@
 package io.etcdaws.platform.datadir;
 
 import com.google.gson.JsonParser;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Etcdutl;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.ChildProcess;
@@ -13,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or {@code etcdctl} before etcd 3.5. */
+/** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or else {@code etcdctl} before etcd 3.6. */
 public record EtcdTool(Path program, Runner runner) {
     public static final String HOW_TO_GET =
             "Put etcd and its tools from https://github.com/etcd-io/etcd/releases on the PATH, in the version of the cluster";
@@ -21,6 +24,11 @@ public record EtcdTool(Path program, Runner runner) {
     /** Runs a command line to its end. */
     public interface Runner {
         ChildProcess.Ended run(List<String> command) throws IOException;
+    }
+
+    /** Finds the tool only when it is needed. */
+    public interface Finder {
+        EtcdTool find() throws CommandFailed;
     }
 
     EtcdTool(Path program, Duration limit) {
@@ -49,11 +57,31 @@ public record EtcdTool(Path program, Runner runner) {
         }
     }
 
+    /** Fails unless the program can restore a snapshot. An etcdctl that does not tell its version is tried. */
     public static EtcdTool find() throws CommandFailed {
-        Optional<Path> program = findProgram("etcdutl").or(() -> findProgram("etcdctl"));
-        return new EtcdTool(program.orElseThrow(() -> new CommandFailed(
-                ExitCode.CONFIGURATION,
-                "neither etcdutl nor etcdctl is on the PATH or in /usr/local/bin. " + HOW_TO_GET)));
+        Optional<Problem> problem = findProblem().filter(it -> !it.equals(Etcdutl.UNKNOWN_ETCDCTL));
+        if (problem.isPresent()) {
+            throw new CommandFailed(ExitCode.CONFIGURATION, problem.get());
+        }
+        return new EtcdTool(findProgram("etcdutl").or(() -> findProgram("etcdctl")).orElseThrow());
+    }
+
+    /** Why this machine cannot restore a snapshot, or may be unable to. */
+    public static Optional<Problem> findProblem() {
+        if (findProgram("etcdutl").isPresent()) {
+            return Optional.empty();
+        }
+        return findProgram("etcdctl")
+                .map(etcdctl -> Etcdutl.missingBeside(versionOf(etcdctl)))
+                .orElse(Optional.of(Etcdutl.NO_TOOL));
+    }
+
+    private static Optional<String> versionOf(Path etcdctl) {
+        try {
+            return EtcdVersion.printedIn(new EtcdTool(etcdctl, Duration.ofSeconds(30)).run(List.of("version")));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** Looks on the {@code PATH}, and where releases are installed. */

@@ -118,7 +118,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public String release(String source, String etcd) throws IOException {
         Path content = Files.createTempDirectory(directory, "release");
         Files.writeString(Files.createDirectory(content.resolve("etcd-linux")).resolve("etcd"), etcd);
-        Files.writeString(content.resolve("etcd-linux/etcdctl"), "etcdctl of " + etcd);
+        Files.writeString(content.resolve("etcd-linux/etcdctl"), etcd.replace("etcd Version", "etcdctl version"));
         Path archive = content.resolve("etcd.tar.gz");
         run("tar", "-czf", archive.toString(), "-C", content.toString(), "etcd-linux");
         downloads.put(source, archive);
@@ -160,7 +160,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
             }
         }
         // A program of a release prints its own content.
-        return new Result(0, line.endsWith(" --version") ? Files.readString(Path.of(command.get(0))) : "", "");
+        return new Result(0, line.matches(".* --version|.*etcdctl version") ? Files.readString(Path.of(command.get(0))) : "", "");
     }
 
     @Override

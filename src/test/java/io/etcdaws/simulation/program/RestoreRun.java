@@ -106,7 +106,7 @@ public final class RestoreRun extends SimulatedPorts {
     /** The operator repeats a failed run while the group has no snapshot, or follows the advice to restore the source by hand. */
     private String runFirst(RestoreDisk files) {
         try {
-            new FirstRestore(ports(), tool(), target(files.directory, files), purpose.request)
+            new FirstRestore(ports(), this::tool, target(files.directory, files), purpose.request)
                     .run()
                     .ifPresent(any -> world.coverage.acted("began with a backup"));
             machine.unfinished = Optional.empty();

@@ -4,7 +4,6 @@ import io.etcdaws.node.rules.setup.Restart;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.setup.Host;
 import io.etcdaws.node.setup.SetupPlan;
-import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.setup.TakeOver;
 import io.etcdaws.platform.CommandFailed;
@@ -75,7 +74,7 @@ public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Pla
     }
 
     private static Plan planOf(SetupRun run) throws CommandFailed, Misuse {
-        return new Plan(run, run.attempt(() -> new SetupPlanner(run.host(), run.options()).plan(!run.reports())));
+        return new Plan(run, run.plan());
     }
 
     @Override

@@ -157,6 +157,24 @@ class SetupUpgradeTest {
     }
 
     @Test
+    void aNodeThatCouldNotRestoreGetsAWarningBeforeTheFirstChange() throws IOException {
+        String warning = "etcd-aws setup: warning: etcdutl is not on the PATH or in /usr/local/bin, and etcdctl 3.6.17";
+        assertFalse(setup.succeeds("--again").contains("etcdutl"));
+
+        String said = setup.succeeds(upgrade.replace("--restart-etcd 5m", ""));
+        assertTrue(said.contains(warning) && said.indexOf(warning) < said.indexOf("install etcd from"), said);
+        assertTrue(setup.succeeds("--again").contains(warning));
+
+        host.exits("/usr/local/bin/etcdctl version", 127);
+        assertTrue(setup.succeeds("--again").contains("the version of etcdctl cannot be read"));
+        Files.delete(host.machine.path("/usr/local/bin/etcdctl"));
+        assertTrue(setup.succeeds("--again").contains("warning: neither etcdutl nor etcdctl"));
+
+        host.write("/usr/bin/etcdutl", "");
+        assertFalse(setup.succeeds("--again").contains("etcdutl"));
+    }
+
+    @Test
     void aStoppedEtcdWithDataIsStartedButNotUpgraded() throws IOException {
         runs(0);
 

@@ -56,6 +56,15 @@ class TakeOverTest {
     }
 
     @Test
+    void warnsOfAMissingEtcdutlUnlessItIsBesideEtcd() throws IOException {
+        host.write("/opt/etcd/etcdctl", "etcdctl version: 3.6.18");
+        assertTrue(setup.succeeds(TAKE_OVER + "--dry-run").contains("warning: etcdutl is not on the PATH"));
+
+        host.write("/opt/etcd/etcdutl", "");
+        assertEquals(-1, setup.succeeds(TAKE_OVER + "--dry-run").indexOf("etcdutl is not"));
+    }
+
+    @Test
     void aDryRunShowsEachOptionWithItsOriginAndNoSecret() throws IOException {
         Map<String, String> before = host.files();
         for (String format : List.of("json", "text")) {

@@ -1,0 +1,75 @@
+package io.etcdaws.health.rules;
+
+import io.etcdaws.model.CheckName;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.EtcdVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks the programs of etcd that are installed on a member. Its etcd may not run, so no probe shows their version.
+ *
+ * @param program the path of etcd
+ * @param version empty if etcd does not tell it
+ * @param missingTool why no program can restore a snapshot
+ */
+public record InstalledEtcdChecks(
+        Observation seen, String program, Optional<String> version, Optional<Problem> missingTool) {
+    /** The findings take the place of a check of the versions that has passed. */
+    public List<Check> addTo(List<Check> checks) {
+        List<Check> found = new ArrayList<>();
+        checkVersion().ifPresent(found::add);
+        missingTool.ifPresent(it -> found.add(Check.warning(CheckName.VERSIONS, it.text(), it.fix())));
+        List<Check> all = new ArrayList<>(checks);
+        int at = checks.stream().map(Check::name).toList().lastIndexOf(CheckName.VERSIONS);
+        all.addAll(at + 1, found);
+        if (!found.isEmpty()) {
+            all.removeIf(it -> it.name() == CheckName.VERSIONS && it.problem().isEmpty());
+        }
+        return all;
+    }
+
+    private Optional<Check> checkVersion() {
+        Optional<Serving> member = seen.peers(Serving.class)
+                .filter(it -> it.reportsClusterVersion() && seen.clusters().ids().contains(it.cluster()))
+                .reduce((one, other) -> EtcdVersion.isNewer(other.version(), one.version()) ? other : one);
+        if (version.isPresent()) {
+            return member.flatMap(it -> compare(version.get(), it));
+        }
+        return serves()
+                ? Optional.empty()
+                : Optional.of(Check.failed(
+                        CheckName.VERSIONS,
+                        program + " does not tell its version",
+                        Fix.of("install etcd again, for the processor of this machine")));
+    }
+
+    /** etcd runs in a cluster of its own minor version, or of the one before. */
+    private Optional<Check> compare(String installed, Serving member) {
+        EtcdVersion own = EtcdVersion.parse(installed);
+        EtcdVersion cluster = EtcdVersion.parse(member.clusterVersion());
+        if (own.atLeast(cluster.major(), cluster.minor()) && cluster.isNextTo(own)) {
+            return Optional.empty();
+        }
+        String finding = program + " on this node is etcd " + installed
+                + ", which cannot run in a cluster that has the version " + cluster;
+        Fix fix = Fix.of(
+                        "install etcd " + member.version() + ". If setup has installed etcd, run as root",
+                        OwnCommand.installEtcd(member.version()))
+                .then("put that version into the launch template, too");
+        // An etcd that serves may come from elsewhere, such as a container.
+        return Optional.of(
+                serves()
+                        ? Check.warning(CheckName.VERSIONS, finding, fix)
+                        : Check.failed(CheckName.VERSIONS, finding, fix));
+    }
+
+    private boolean serves() {
+        return seen.ownEtcd() instanceof Serving;
+    }
+}

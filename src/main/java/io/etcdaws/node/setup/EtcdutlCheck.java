@@ -1,0 +1,50 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Etcdutl;
+import io.etcdaws.node.rules.setup.Layout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Warns if this node will have etcd, but no program that restores a snapshot. etcd runs without one, so {@code setup} goes on.
+ *
+ * @param coming the programs that this run installs, by the path where they belong
+ */
+record EtcdutlCheck(Host host, Map<String, Path> coming) {
+    void warn() throws IOException {
+        if (pathOf("etcd").isPresent() && pathOf("etcdutl").isEmpty()) {
+            problemWithoutEtcdutl().ifPresent(problem -> host.say("warning: " + problem));
+        }
+    }
+
+    private Optional<Problem> problemWithoutEtcdutl() throws IOException {
+        Optional<String> etcdctl = pathOf("etcdctl");
+        return etcdctl.isPresent() ? Etcdutl.missingBeside(versionOf(etcdctl.get())) : Optional.of(Etcdutl.NO_TOOL);
+    }
+
+    private Optional<String> pathOf(String name) {
+        return Stream.of(Layout.BINARIES, "/usr/bin")
+                .map(directory -> directory + "/" + name)
+                .filter(path -> coming.containsKey(path) || Files.exists(host.path(path)))
+                .findFirst();
+    }
+
+    /** Root runs no program that etcd's user can change. */
+    private Optional<String> versionOf(String etcdctl) throws IOException {
+        if (!coming.containsKey(etcdctl)
+                && EtcdUser.of(host.machine()).accessTo(etcdctl).isPresent()) {
+            return Optional.empty();
+        }
+        Path program = coming.getOrDefault(etcdctl, host.path(etcdctl));
+        return EtcdVersion.printedIn(host.programs()
+                .run(List.of(program.toString(), "version"), Map.of("ETCDCTL_API", "3"))
+                .output());
+    }
+}

@@ -1,0 +1,81 @@
+package io.etcdaws.health.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.CheckName;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.Etcdutl;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InstalledEtcdChecksTest {
+    private static final List<Check> PASSED = List.of(
+            Check.passed(CheckName.CLUSTER, "it has quorum"),
+            Check.passed(CheckName.VERSIONS, "etcd 3.6.18"),
+            Check.passed(CheckName.CLOCK, "it agrees"));
+
+    private Optional<Problem> missingTool = Optional.empty();
+
+    /** An empty version cannot be read. */
+    private List<Check> checks(String installed, String ownEtcd, String others) {
+        Scene scene = Scene.running("c").nodes("a leader " + others, "b voter " + others, "c " + ownEtcd);
+        Optional<String> version = installed.isEmpty() ? Optional.empty() : Optional.of(installed);
+        return new InstalledEtcdChecks(scene.observation(), "/usr/bin/etcd", version, missingTool).addTo(PASSED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.5.16, 3.6.18, 3.6", "3.7.5, 3.5.37, 3.5"})
+    void namesBothVersionsIfThisEtcdCannotRunInTheCluster(String installed, String others, String cluster) {
+        List<Check> checks = checks(installed, "not-serving", "version " + others);
+
+        assertEquals(List.of(PASSED.get(0), checks.get(1), PASSED.get(2)), checks);
+        assertFalse(checks.get(1).holds());
+        Problem problem = checks.get(1).problem().orElseThrow();
+        assertEquals(
+                "/usr/bin/etcd on this node is etcd " + installed
+                        + ", which cannot run in a cluster that has the version " + cluster,
+                problem.text());
+        assertEquals(List.of(OwnCommand.installEtcd(others)), problem.fix().commands());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.6.1, version 3.6.18",
+        "3.7.5, version 3.6.18",
+        "3.5.16, version 3.6.18 cluster-version 3.5.0",
+        "3.5.16, version 3.6.18 cluster-version not_decided"
+    })
+    void acceptsAnUpgradeAndARollbackThatIsStillPossible(String installed, String others) {
+        assertEquals(PASSED, checks(installed, "not-serving", others));
+    }
+
+    @Test
+    void onlyWarnsWhileAnotherEtcdServesHere() {
+        Check check = checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(1);
+
+        assertTrue(check.holds() && check.problem().isPresent(), check::toString);
+    }
+
+    @Test
+    void aVersionThatCannotBeReadFailsUnlessEtcdServesHere() {
+        assertFalse(checks("", "not-serving", "version 3.6.18").get(1).holds());
+        assertEquals(PASSED, checks("", "voter version 3.6.18", "version 3.6.18"));
+    }
+
+    @Test
+    void aMissingEtcdutlIsAWarning() {
+        missingTool = Etcdutl.missingBeside(Optional.of("3.6.18"));
+
+        Check check = checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
+
+        assertTrue(check.holds());
+        assertEquals(missingTool, check.problem());
+    }
+}
