@@ -25,11 +25,16 @@ import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Checks the members, their versions and their databases. */
 record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) {
+    /** From these releases on, etcd flushes the rename of a defragmentation, and an empty {@code range_end} means one key. */
+    private static final Map<EtcdVersion, Integer> FIXED =
+            Map.of(new EtcdVersion(3, 5), 37, new EtcdVersion(3, 6), 18, new EtcdVersion(3, 7), 5);
+
     void checkNodes() {
         for (Instance instance : seen.group().expected()) {
             PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
@@ -194,7 +199,16 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
         if (versions.isEmpty()) {
             list.unknownWithoutEtcd(CheckName.VERSIONS);
         }
-        list.end(CheckName.VERSIONS, "etcd " + String.join(", ", versions));
+        // No warning: distributions ship older releases for years, and their clusters are healthy.
+        String remark = versions.stream().allMatch(EtcdChecks::hasKnownFixes)
+                ? ""
+                : ". Newer releases protect data and permissions better; see \"etcd versions\" in docs/upgrades.md";
+        list.end(CheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark);
+    }
+
+    private static boolean hasKnownFixes(String text) {
+        EtcdVersion version = EtcdVersion.parse(text);
+        return version.atLeast(3, 8) || EtcdVersion.patchOf(text) >= FIXED.getOrDefault(version, Integer.MAX_VALUE);
     }
 
     void checkDatabase() {

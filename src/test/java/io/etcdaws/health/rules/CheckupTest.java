@@ -298,6 +298,27 @@ class CheckupTest {
         assertEquals(List.of("give the group three instances"), fixes(alone));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3.4.38, true",
+        "3.5.36, true",
+        "3.5.37, false",
+        "3.6.17, true",
+        "3.6.18, false",
+        "3.7.4, true",
+        "3.7.5, false",
+        "3.8.0, false"
+    })
+    void aReleaseWithoutTheKnownFixesPassesWithARemark(String version, boolean remarked) {
+        Check check = checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
+                .filter(it -> it.name() == CheckName.VERSIONS)
+                .findFirst()
+                .orElseThrow();
+
+        assertEquals(Optional.empty(), check.problem());
+        assertEquals(remarked, check.finding().contains("\"etcd versions\" in docs/upgrades.md"), check::toString);
+    }
+
     @Test
     void findsNothingInAHealthyCluster() {
         assertEquals(List.of(), failing(scene()));
