@@ -9,15 +9,18 @@ import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.round.LocalFiles;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Placements;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
@@ -31,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -105,7 +109,7 @@ final class MachineFiles implements LocalFiles {
         }
         Optional<String> content = peersFile.content();
         return new Contents(
-                inspection.directory(),
+                withPeerUrls(inspection.directory(), content),
                 content,
                 content.filter(text -> StoredPeersFile.fits(text, peersFileSettings))
                         .isPresent(),
@@ -115,6 +119,25 @@ final class MachineFiles implements LocalFiles {
                 Optional.empty(),
                 placements.read(),
                 ownHostsIn(content));
+    }
+
+    private DataDirectory withPeerUrls(DataDirectory own, Optional<String> file) {
+        return own.identity().isEmpty()
+                ? own
+                : own.withPeerUrls(file.flatMap(StoredPeersFile::parse)
+                        .map(InitialCluster::ownPeerUrls)
+                        .orElseGet(() -> peerUrlsInDatabase(own)));
+    }
+
+    private List<PeerUrl> peerUrlsInDatabase(DataDirectory own) {
+        try (DatabaseFile database = new DatabaseFile(data.files().database())) {
+            return database.members().stream()
+                    .filter(own::isOf)
+                    .flatMap(member -> member.peerUrls().stream())
+                    .toList();
+        } catch (IOException e) {
+            return List.of(); // etcd judges its database.
+        }
     }
 
     private static Set<Address> ownHostsIn(Optional<String> peersFile) {

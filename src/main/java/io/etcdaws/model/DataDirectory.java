@@ -4,6 +4,8 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -16,6 +18,7 @@ import java.util.OptionalLong;
  * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
  * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link RevisionLimit}, or while etcd runs
  * @param differs whether a note in the data says that it differed from that of a majority at the last verdict
+ * @param peerUrls of its member, by the peers file or else by the database; empty if they cannot be read
  */
 public record DataDirectory(
         Content content,
@@ -24,7 +27,8 @@ public record DataDirectory(
         Optional<String> unreadableNote,
         Examination examination,
         OptionalLong revision,
-        boolean differs) {
+        boolean differs,
+        List<PeerUrl> peerUrls) {
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -48,7 +52,7 @@ public record DataDirectory(
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
     public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
-        this(content, identity, writtenOn, Optional.empty(), Examination.NONE, OptionalLong.empty(), false);
+        this(content, identity, writtenOn, Optional.empty(), Examination.NONE, OptionalLong.empty(), false, List.of());
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
@@ -57,24 +61,28 @@ public record DataDirectory(
 
     public DataDirectory writtenOn(InstanceId instance) {
         return new DataDirectory(
-                content, identity, Optional.of(instance), Optional.empty(), examination, revision, differs);
+                content, identity, Optional.of(instance), Optional.empty(), examination, revision, differs, peerUrls);
     }
 
     public DataDirectory withUnreadableNote(String problem) {
         return new DataDirectory(
-                content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs);
+                content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs, peerUrls);
     }
 
     public DataDirectory with(Examination found) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision, differs);
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision, differs, peerUrls);
     }
 
     public DataDirectory atRevision(OptionalLong read) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, read, differs);
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, read, differs, peerUrls);
     }
 
     public DataDirectory differing(boolean noted) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, noted);
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, noted, peerUrls);
+    }
+
+    public DataDirectory withPeerUrls(List<PeerUrl> urls) {
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, differs, urls);
     }
 
     /** The proof that this data is bad. A proof about other data, which was here before, does not count. */

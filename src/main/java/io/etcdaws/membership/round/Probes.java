@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
@@ -25,18 +26,27 @@ import java.util.stream.Stream;
  * @param asked where each peer is asked
  * @param states what the peers that have answered are doing
  * @param added the peers that the last step has added, and which must now be probed
+ * @param otherFamily the instances' addresses that {@code group.ip-family} does not choose. They are only asked if no member answers elsewhere
  */
-record Probes(Map<Address, Endpoint> asked, Map<Address, PeerState> states, List<Endpoint> added) {
+record Probes(Map<Address, Endpoint> asked, Map<Address, PeerState> states, List<Endpoint> added, List<Address> otherFamily) {
     /** Limits how many addresses a wrong member list can make this node probe. */
     private static final int MOST_ENDPOINTS = 250;
 
     /** Begins with this node's own etcd, and with every instance that is not terminated. */
     static Probes of(Group group, Node self, Role role, Function<Address, Endpoint> endpoints) {
         Stream<Address> own = role == Role.MEMBER ? Stream.of(self.address()) : Stream.empty();
-        Stream<Address> instances = group.instances().stream()
+        List<Instance> instances = group.instances().stream()
                 .filter(instance -> !instance.state().terminal())
-                .flatMap(instance -> instance.address().stream());
-        return asking(Stream.concat(own, instances).map(endpoints).toList(), Map.of(), Map.of());
+                .toList();
+        List<Address> usual = Stream.concat(own, instances.stream().flatMap(instance -> instance.address().stream()))
+                .toList();
+        List<Address> otherFamily = instances.stream()
+                .flatMap(instance -> instance.addressesOfOtherFamily(self.address()).stream())
+                .filter(address -> !usual.contains(address))
+                .toList();
+        return new Probes(Map.of(), Map.of(), List.of(), otherFamily)
+                .asking(usual.stream().map(endpoints).toList(), Map.of())
+                .withOtherFamily(endpoints);
     }
 
     /** Takes the state of a peer, and adds the members in its list. */
@@ -59,18 +69,43 @@ record Probes(Map<Address, Endpoint> asked, Map<Address, PeerState> states, List
             }
         }
         listed.forEach(it -> known.remove(it.address())); // A later member may have the address of a terminated one.
-        return asking(listed, asked, Collections.unmodifiableMap(known));
+        return asking(listed, Collections.unmodifiableMap(known)).withOtherFamily(endpoints);
     }
 
-    private static Probes asking(List<Endpoint> peers, Map<Address, Endpoint> before, Map<Address, PeerState> states) {
-        Map<Address, Endpoint> asked = new HashMap<>(before);
-        List<Endpoint> added = new ArrayList<>();
-        for (Endpoint peer : peers) {
-            if (asked.size() < MOST_ENDPOINTS && asked.putIfAbsent(peer.address(), peer) == null) {
-                added.add(peer);
+    /** A cluster in the other IP family must not look lost, or a node might form a second one. */
+    private Probes withOtherFamily(Function<Address, Endpoint> endpoints) {
+        if (otherFamily.isEmpty() || !areAnswered()) {
+            return this;
+        }
+        List<Member> members = states.values().stream()
+                .flatMap(state -> state.reportedMembers().stream())
+                .toList();
+        Probes more = asking(members.isEmpty() ? otherFamily.stream().map(endpoints).toList() : List.of(), states);
+        return more.areAnswered() ? withoutOtherFamilyExceptOf(members) : more;
+    }
+
+    /** Where no member is listed, silence may only mean that the firewall allows one family. */
+    private Probes withoutOtherFamilyExceptOf(List<Member> members) {
+        Map<Address, Endpoint> keptPeers = new HashMap<>(asked);
+        Map<Address, PeerState> keptStates = new HashMap<>(states);
+        for (Address address : otherFamily) {
+            if (members.stream().noneMatch(member -> member.isAt(address))) {
+                keptPeers.remove(address);
+                keptStates.remove(address);
             }
         }
-        return new Probes(Map.copyOf(asked), states, List.copyOf(added));
+        return new Probes(Map.copyOf(keptPeers), Collections.unmodifiableMap(keptStates), List.of(), List.of());
+    }
+
+    private Probes asking(List<Endpoint> peers, Map<Address, PeerState> known) {
+        Map<Address, Endpoint> all = new HashMap<>(asked);
+        List<Endpoint> next = new ArrayList<>();
+        for (Endpoint peer : peers) {
+            if (all.size() < MOST_ENDPOINTS && all.putIfAbsent(peer.address(), peer) == null) {
+                next.add(peer);
+            }
+        }
+        return new Probes(Map.copyOf(all), known, List.copyOf(next), otherFamily);
     }
 
     /** Whether this peer was asked, and has no state yet. */

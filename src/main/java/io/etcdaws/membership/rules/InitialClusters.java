@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
@@ -49,14 +50,31 @@ final class InitialClusters {
 
     /** For a node with data. etcd ignores the list, and cannot form a second cluster with it if the data is lost. */
     static InitialCluster toRestart(Observation observation, Policy policy) {
-        return observation
-                .clusters()
-                .view()
-                .filter(view -> Self.in(view, observation)
-                        .filter(own -> hasOwnHost(own, observation))
-                        .isPresent())
-                .map(view -> toJoin(view, observation))
-                .orElseGet(() -> existing(observation.self(), ofGroup(observation, policy)));
+        Node self = observation.self();
+        Optional<ClusterView> view = observation.clusters().view();
+        Optional<Member> own = view.flatMap(it -> Self.in(it, observation));
+        if (own.isPresent()) {
+            return hasOwnHost(own.get(), observation)
+                    ? toJoin(view.orElseThrow(), observation)
+                    : existing(self, ofGroup(observation, policy));
+        }
+        Optional<Instance> instance = observation.group().find(self.id()).filter(it -> it.address().isPresent());
+        PeerUrl url = peerUrlInOtherFamily(self, observation.dataDirectory())
+                .filter(kept -> instance.stream().allMatch(it -> it.isAt(kept.host())))
+                .orElse(policy.peerUrl(self.address()));
+        return existing(self, ofGroup(url, observation, policy));
+    }
+
+    /**
+     * A member keeps its IP family, because the others only know that URL. Only EC2 can say that the instance has lost the address: a machine
+     * that boots may not have it yet.
+     */
+    private static Optional<PeerUrl> peerUrlInOtherFamily(Node self, DataDirectory data) {
+        return data.peerUrls().stream().anyMatch(url -> url.host().equals(self.address()))
+                ? Optional.empty()
+                : data.peerUrls().stream()
+                        .filter(url -> url.host().isInOtherFamilyThan(self.address()) && !url.host().isLocal())
+                        .findFirst();
     }
 
     /** Whether the others reach this node's member under a DNS name or a second address. */
@@ -67,8 +85,9 @@ final class InitialClusters {
     }
 
     /** The same without knowledge of other nodes. */
-    static InitialCluster toRestart(Node self, Policy policy) {
-        return existing(self, List.of(entry(self.id(), policy.peerUrl(self.address()))));
+    static InitialCluster toRestart(Node self, DataDirectory data, Policy policy) {
+        PeerUrl url = peerUrlInOtherFamily(self, data).orElse(policy.peerUrl(self.address()));
+        return existing(self, List.of(entry(self.id(), url)));
     }
 
     /** The same with the members of an earlier file, which may have said {@code new}. */
@@ -82,8 +101,12 @@ final class InitialClusters {
 
     /** The expected instances with an address, and this node. */
     private static List<Entry> ofGroup(Observation observation, Policy policy) {
+        return ofGroup(policy.peerUrl(observation.self().address()), observation, policy);
+    }
+
+    private static List<Entry> ofGroup(PeerUrl own, Observation observation, Policy policy) {
         Node self = observation.self();
-        List<Entry> entries = new ArrayList<>(List.of(entry(self.id(), policy.peerUrl(self.address()))));
+        List<Entry> entries = new ArrayList<>(List.of(entry(self.id(), own)));
         observation
                 .otherInstances()
                 .filter(Instance::expected)

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.Removal.Verdict;
 import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.OtherIpFamily;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -65,7 +66,14 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 .or(() -> Leaving.waitIfSpare(view, observation))
                 .or(this::waitForOwnEtcd)
                 .or(this::waitForOneCluster)
-                .or(this::waitForTaggedCluster);
+                .or(this::waitForTaggedCluster)
+                .or(this::waitForIpFamily);
+    }
+
+    /** The members might not reach the new one, which would then keep all other nodes from joining. */
+    private Optional<Decision> waitForIpFamily() {
+        return OtherIpFamily.ofCluster(view, observation)
+                .map(it -> Wait.untilSafe("an address in the IP family of the cluster", it.fix(), reason(it.text())));
     }
 
     private Optional<Decision> waitForOwnEtcd() {

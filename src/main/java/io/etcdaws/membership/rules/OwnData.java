@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.advice.OtherIpFamily;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -154,7 +155,7 @@ public final class OwnData {
         return known.stored()
                 .filter(stored -> stored.name().equals(known.self().value()))
                 .map(InitialClusters::toRestart)
-                .or(() -> known.node().map(node -> InitialClusters.toRestart(node, policy)));
+                .or(() -> known.node().map(node -> InitialClusters.toRestart(node, known.data(), policy)));
     }
 
     /**
@@ -301,7 +302,9 @@ public final class OwnData {
             return refuseCopyFrom("the node at " + address, observation.dataDirectory());
         }
         return new Refuse(
-                "add " + self.address() + " to etcd's --listen-client-urls and --listen-peer-urls, and restart etcd",
+                address.isInOtherFamilyThan(self.address())
+                        ? OtherIpFamily.toUse(address.isIpv6())
+                        : Fix.of("add " + self.address() + " to etcd's --listen-client-urls and --listen-peer-urls, and restart etcd"),
                 Rule.START_WITH_OWN_DATA.because("etcd on this node serves at " + address + ", but not at "
                         + self.address() + ", where etcd-aws asks it"));
     }

@@ -81,6 +81,10 @@ public final class OwnCommand {
         return own("setup --again --etcd", version);
     }
 
+    public static ShellCommand setIpFamily(String family) {
+        return own("setup --again --set", "ETCD_AWS_GROUP_IP_FAMILY=" + family);
+    }
+
     public static ShellCommand setQuota(long bytes) {
         return own("setup --again --etcd-set", "ETCD_QUOTA_BACKEND_BYTES=" + bytes);
     }

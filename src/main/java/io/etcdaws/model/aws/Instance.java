@@ -3,6 +3,7 @@ package io.etcdaws.model.aws;
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.etcd.Address;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -68,5 +69,18 @@ public record Instance(
 
     public boolean isAt(Address host) {
         return address.filter(host::equals).isPresent() || aliases.contains(host);
+    }
+
+    /**
+     * Its IPv6 addresses if its {@link #address} is IPv4, and the reverse. Without public IPv4 addresses, at which etcd cannot listen.
+     *
+     * @param usual stands for its address if it has none
+     */
+    public List<Address> addressesOfOtherFamily(Address usual) {
+        return aliases.stream()
+                .filter(alias -> alias.isInOtherFamilyThan(address.orElse(usual)))
+                .filter(alias -> alias.isIpv6() || alias.isPrivateIpv4())
+                .sorted()
+                .toList();
     }
 }

@@ -18,6 +18,8 @@ public record Address(String host) implements Comparable<Address> {
             Pattern.compile("[a-z0-9_]([a-z0-9_-]{0,62})(\\.[a-z0-9_]([a-z0-9_-]{0,62}))*");
     private static final Pattern LOCAL = Pattern.compile("127(\\.\\d+){3}|0\\.0\\.0\\.0|(0:){7}[01]"
             + "|(.+\\.)?localhost|localhost[46]?(\\.localdomain[46]?)?|ip6-(localhost|loopback)");
+    private static final Pattern PRIVATE_IPV4 = Pattern.compile(
+            "(10|127|192\\.168|172\\.(1[6-9]|2\\d|3[01])|100\\.(6[4-9]|[7-9]\\d|1[01]\\d|12[0-7]))(\\.\\d+){2,3}");
 
     /** Reads an address literal or a DNS name. Other text causes an {@link IllegalArgumentException}. */
     public static Address parse(String text) {
@@ -58,6 +60,16 @@ public record Address(String host) implements Comparable<Address> {
     /** Whether this host leads each machine to itself: a loopback address, one of its usual names, or the wildcard address. */
     public boolean isLocal() {
         return LOCAL.matcher(host).matches();
+    }
+
+    /** Whether it is an IPv6 address and the other one is IPv4, or the reverse. */
+    public boolean isInOtherFamilyThan(Address other) {
+        return !isName() && !other.isName() && isIpv6() != other.isIpv6();
+    }
+
+    /** Whether it is an IPv4 address that the internet does not route. */
+    public boolean isPrivateIpv4() {
+        return PRIVATE_IPV4.matcher(host).matches();
     }
 
     /** The host as part of a URL, with brackets for IPv6. */

@@ -16,6 +16,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.config.Defaults;
@@ -163,6 +164,16 @@ class ChangedSettingsTest extends ReconcilerFixture {
     void keepsADnsNameOrASecondAddressOfThisMachine(String before, String after) {
         stored(List.of(new Entry("i-0000000a", "http://" + before + ":2380")), EXTENDED);
         files.ownHosts = Set.of(Address.parse("10.0.1.1"));
+        startWithoutAws();
+        assertRewrittenWith(List.of(new Entry("i-0000000a", "http://" + after + ":2380")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[fd00::1], [fd00::1]", "[::1], 10.0.0.1", "10.0.9.9, 10.0.0.1"})
+    void keepsAnAddressOfTheOtherIpFamilyThatTheMachineDoesNotShow(String before, String after) {
+        String url = "http://" + before + ":2380";
+        stored(List.of(new Entry("i-0000000a", url)), EXTENDED);
+        files.data = files.data.withPeerUrls(List.of(PeerUrl.parse(url)));
         startWithoutAws();
         assertRewrittenWith(List.of(new Entry("i-0000000a", "http://" + after + ":2380")));
     }

@@ -12,10 +12,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -28,6 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which peers an observation asks, and where. */
 class ProbesTest {
+    private static final PeerState STOPPED = new PeerState.NotServing();
+    private static final Address IPV6_OF_2 = Address.parse("fd00::2");
+    private static final Address IPV6_OF_3 = Address.parse("fd00::3");
+
     private static Probes first(Role role, Group group) {
         return Probes.of(group, SELF, role, Samples::endpoint);
     }
@@ -120,5 +126,41 @@ class ProbesTest {
                 .with(address(1), serving(1, A, later, C), Set.of(instance(3).id()), Samples::endpoint);
 
         assertTrue(probes.awaits(Samples.endpoint(address(3))));
+    }
+
+    private static Probes ofDualStack(PeerState second) {
+        Group group = group(
+                instance(1),
+                Lines.instance("b InService running fd00::2 54.1.2.3"),
+                Lines.instance("c InService running fd00::3"));
+        return answered(answered(answered(first(Role.MEMBER, group), address(1), STOPPED), address(2), second), address(3), STOPPED);
+    }
+
+    private static Probes answered(Probes probes, Address peer, PeerState state) {
+        return probes.with(peer, state, Set.of(), Samples::endpoint);
+    }
+
+    @Test
+    void asksInTheOtherIpFamilyOnlyIfNoMemberAnswers() {
+        assertTrue(ofDualStack(serving(1, A)).areAnswered());
+        assertEquals(List.of(IPV6_OF_2.host(), IPV6_OF_3.host()), hosts(ofDualStack(STOPPED).added()));
+    }
+
+    @Test
+    void anAnswerInTheOtherIpFamilyCountsOnlyWhereAMemberIsListed() {
+        PeerState member = serving(2, member(2, "i-0000000b", "http://[fd00::2]:2380"));
+
+        Probes probes = answered(answered(ofDualStack(STOPPED), IPV6_OF_2, member), IPV6_OF_3, new PeerState.Silent("timeout"));
+
+        assertTrue(probes.areAnswered());
+        assertEquals(Set.of(address(1), address(2), address(3), IPV6_OF_2), probes.states().keySet());
+        assertEquals(probes.states().keySet(), probes.asked().keySet());
+    }
+
+    @Test
+    void asksAtNoPublicIpv4Address() {
+        Group group = group(Lines.instance("i-0000000b fd00::2 InService running 10.0.0.2 54.1.2.3 172.32.0.1 b.example"));
+
+        assertEquals(List.of("10.0.0.2"), hosts(answered(first(Role.PROXY, group), IPV6_OF_2, STOPPED).added()));
     }
 }

@@ -11,9 +11,11 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -28,7 +30,12 @@ public enum NodeFault {
     ETCD_HANGS,
     /** Nothing shows whether etcd runs on this node. */
     OWN_SILENCE,
+    /** etcd answers only at an IPv4 address of the instance, which {@code group.ip-family} does not choose. */
+    ONLY_AT_IPV4,
+    ONLY_AT_IPV6,
     UNREACHABLE,
+    /** Only one of this node and that instance uses IPv6. */
+    UNREACHABLE_IN_OTHER_FAMILY,
     REJECTS,
     CLIENT_PORT_UNREADABLE,
     /** From outside, a member that is still reading its log looks the same. */
@@ -58,8 +65,15 @@ public enum NodeFault {
     }
 
     private static NodeFault of(Instance instance, Observation seen) {
+        Optional<Address> other = OtherIpFamily.on(instance, seen);
+        if (other.isPresent()) {
+            return other.get().isIpv6() ? ONLY_AT_IPV6 : ONLY_AT_IPV4;
+        }
         PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
         NodeFault fault = of(instance.state(), etcd, seen);
+        if (fault == UNREACHABLE && instance.address().stream().anyMatch(seen.self().address()::isInOtherFamilyThan)) {
+            return UNREACHABLE_IN_OTHER_FAMILY;
+        }
         return seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault;
     }
 
@@ -100,6 +114,10 @@ public enum NodeFault {
                         "etcd hangs there. If it does not recover within a minute, restart it",
                         ToolCommand.RESTART_ETCD);
             case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
+            case ONLY_AT_IPV4, ONLY_AT_IPV6 -> OtherIpFamily.toUse(this == ONLY_AT_IPV6);
+            case UNREACHABLE_IN_OTHER_FAMILY ->
+                Fix.of("only one of this node and that instance uses IPv6. Give all instances an address in the IP family of the cluster, and set group.ip-family to it")
+                        .then(UNREACHABLE.fixFor(instances).after("if both have both families, "));
             case UNREACHABLE ->
                 Fix.of(
                         "open ports 2379 and 2380 between the nodes, or the ports that you have set. If they are open, reboot the instance");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.setup.FakeHost;
@@ -172,6 +173,13 @@ class SetupUpgradeTest {
 
         host.write("/usr/bin/etcdutl", "");
         assertFalse(setup.succeeds("--again").contains("etcdutl"));
+    }
+
+    @Test
+    void aMemberTakesTheAdvisedIpFamily() throws IOException {
+        setup.succeeds(OwnCommand.setIpFamily("ipv6").line().replace("etcd-aws setup ", ""));
+
+        assertTrue(host.read("/etc/etcd-aws/etcd-aws.env").matches("(?s).*ETCD_AWS_GROUP_IP_FAMILY=.?ipv6.*"));
     }
 
     @Test

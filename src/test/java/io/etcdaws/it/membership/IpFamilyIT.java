@@ -1,0 +1,73 @@
+package io.etcdaws.it.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.sandbox.aws.SubnetType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** The instances have addresses of both IP families, and the setting chooses the one that the cluster does not use. */
+class IpFamilyIT extends WholeProgramTest {
+    private static final String SETTING = "ETCD_AWS_GROUP_IP_FAMILY";
+
+    @Test
+    void aMemberKeepsItsIpv6AddressAndANewNodeNamesTheSetting() throws IOException {
+        LabGroup group = groupOf(1).withIpv6(SubnetType.DUAL_STACK).serving();
+        keepsItsAddressAndNamesTheSetting(group, "auto", "ipv6");
+    }
+
+    @Test
+    void aMemberKeepsItsIpv4AddressAndANewNodeNamesTheSetting() throws IOException {
+        LabGroup group = groupOf(1).serving();
+        group.cloud().setSubnet(SubnetType.DUAL_STACK);
+        keepsItsAddressAndNamesTheSetting(group, "ipv6", "ipv4");
+    }
+
+    private static void keepsItsAddressAndNamesTheSetting(LabGroup group, String wrong, String right) throws IOException {
+        LabNode member = group.node(0).knowingItsData().with(SETTING, wrong);
+        member.etcdctl("put", "key", "old").succeeded();
+        member.killEtcd();
+        Files.delete(member.peersFile());
+
+        member.decideAndStartEtcd();
+
+        assertEquals(List.of(Address.parse(member.etcdAddress())), ownHostsOf(member));
+        LabGroup.awaitHealthy(List.of(member));
+        String advice = "setup --again --set " + SETTING + "=" + right;
+        Result doctor = member.run("doctor");
+        assertTrue(doctor.exitCode() == 10 && doctor.stdout().contains(advice), doctor::toString);
+
+        group.cloud().setDesired(2);
+        SubnetType subnet = group.cloud().subnet();
+        // The harness lets the etcd of a new node listen at IPv6 if the subnet has it.
+        group.cloud().setSubnet(right.equals("ipv6") ? subnet : SubnetType.IPV4_ONLY);
+        LabNode second = group.launch().knowingItsData().with(SETTING, wrong);
+        group.cloud().setSubnet(subnet);
+        assertEnds(6, advice, second.run("--once", "--timeout", "20s"));
+        assertFalse(Files.exists(second.peersFile()));
+        assertEquals(Set.of(member.peerUrl()), LabGroup.members(member).keySet());
+
+        second.with(SETTING, right).decideAndStartEtcd();
+        Awaitility.await("the second member")
+                .until(() -> second.etcdctl("get", "key", "--consistency=s").stdout().equals("key\nold\n"));
+    }
+
+    private static List<Address> ownHostsOf(LabNode node) {
+        return StoredPeersFile.parse(node.peers()).orElseThrow().ownPeerUrls().stream()
+                .map(PeerUrl::host)
+                .toList();
+    }
+}

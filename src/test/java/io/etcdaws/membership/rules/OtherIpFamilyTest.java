@@ -1,0 +1,71 @@
+package io.etcdaws.membership.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeersFileState;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A member whose peer URL is in another IP family than the one that the settings choose. */
+class OtherIpFamilyTest {
+    private final Scene scene = Scene.of("a").data("member 1 of c1").nodes("a not-serving");
+
+    /** The first instance is this node. No etcd runs there. */
+    private Observation seen(DataDirectory data, Instance... instances) {
+        Observation usual = scene.observation();
+        Address own = instances[0].address().orElseThrow();
+        return new Observation(
+                usual.now(),
+                new Node(usual.self().id(), own, "us-east-1", "a"),
+                new Group("etcd", instances.length, List.of(instances), Optional.empty()),
+                usual.groupUnchangedSince(),
+                usual.groupScannedAt(),
+                usual.groupScans(),
+                data,
+                PeersFileState.OUTDATED,
+                Map.of(own, new PeerState.NotServing()),
+                Map.of(),
+                usual.process());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1 InService running fd00::1, [fd00::1], fd00::1",
+        "fd00::1 InService running 10.0.0.1, 10.0.0.1, 10.0.0.1",
+        "10.0.0.1 InService running fd00::9, [fd00::1], 10.0.0.1",
+        "10.0.0.1 InService running, [fd00::1], 10.0.0.1"
+    })
+    void startsAtItsAddressAsLongAsItsInstanceHasIt(String instance, String before, String after) {
+        DataDirectory data =
+                scene.observation().dataDirectory().withPeerUrls(List.of(PeerUrl.parse("http://" + before + ":2380")));
+
+        WritePeersFile write = (WritePeersFile) Decider.decide(seen(data, Lines.instance("i-0000000a " + instance)), scene.policy());
+
+        assertEquals(
+                List.of(Address.parse(after)),
+                write.content().ownPeerUrls().stream().map(PeerUrl::host).toList());
+    }
+
+    @Test
+    void theAdviceForASilentInstanceInTheOtherFamilyNamesTheSetting() {
+        Instance other = Lines.instance("b");
+        Observation seen = seen(DataDirectory.EMPTY, Lines.instance("i-0000000a fd00::1 InService running"), other);
+
+        assertTrue(NodeFault.fixFor(other, seen).toString().contains("set group.ip-family"));
+    }
+}
