@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.Etcdutl;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.model.etcd.Etcdutl;
 import io.etcdaws.node.rules.setup.Layout;
 import java.io.IOException;
 import java.nio.file.Files;

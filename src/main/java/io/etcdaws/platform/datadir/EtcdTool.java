@@ -1,9 +1,9 @@
 package io.etcdaws.platform.datadir;
 
 import com.google.gson.JsonParser;
+import io.etcdaws.model.Etcdutl;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.model.etcd.Etcdutl;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.ChildProcess;

@@ -1,7 +1,8 @@
-package io.etcdaws.model.etcd;
+package io.etcdaws.model;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.Optional;
 
 /** What it means that a machine lacks etcdutl. Several installers copy only etcd and etcdctl. */
