@@ -71,6 +71,8 @@ final class AdvisedCommands {
             List.of("s3://bucket/etcd/production", "file:///mnt/backup"),
             "RestoreCall.source",
             List.of("latest", "s3://bucket/etcd/it's", "c1/2026-01-01T120000Z", "i-0123456789abcdef0", "-"),
+            "installEtcd",
+            List.of("3.6.18"),
             "historyOfNamespace",
             List.of("shop"),
             "iamPolicyForSnapshots",
