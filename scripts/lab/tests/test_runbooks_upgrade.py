@@ -16,9 +16,13 @@ def versions(cluster: SecureCluster) -> set[str]:
 
 
 def broken_release(directory: Path) -> Release:
-    """A release whose etcd exits at once. An etcd that is too old for the data may serve for a moment before it fails."""
+    """A release whose etcd tells its version, and otherwise exits at once. An etcd that is too old for the data may serve for a moment before it fails."""
     archive = directory / "broken.tar.gz"
-    run("tar", "-czf", archive, "-C", "/bin", "--transform=s|false|etcd-linux-amd64/etcd|", "false")
+    etcd = directory / "broken"
+    processor = Path("/bin/sh").read_bytes()[18:20]  # setup compares these bytes of the header
+    etcd.write_bytes(b"#!/bin/sh\n".ljust(18, b"#") + processor + b'\n[ "$1" = --version ] && echo "etcd Version: 3.6.99"\n')
+    etcd.chmod(0o755)
+    run("tar", "-czf", archive, "-C", directory, "--transform=s|broken|etcd-linux-amd64/etcd|", etcd.name)
     return Release(archive, sha256(archive))
 
 

@@ -59,6 +59,13 @@ final class EtcdUpgrade {
         }
     }
 
+    /** Follows the installation. Only there is it certain that the program may run. */
+    void requireRunnable() throws IOException, CommandFailed {
+        if (restart == Restart.FOR_VERSION) {
+            RunningEtcd.on(host).requireNotTooOld(host.path(Layout.ETCD), tls);
+        }
+    }
+
     Optional<NodeChange> restarting() {
         return switch (restart) {
             case NONE -> Optional.empty();

@@ -158,7 +158,7 @@ final class Installer {
         host.machine().grant(directory, new Access("etcd:etcd", mode));
     }
 
-    private void installEtcd(EtcdRelease release, WayBack back) throws IOException {
+    private void installEtcd(EtcdRelease release, WayBack back) throws IOException, CommandFailed {
         upgrade.keepRunningProgram(release.newEtcd().orElseThrow(), back);
         back.keep(Layout.ETCD_CHECKSUM);
         DurableFiles.delete(host.path(Layout.ETCD_CHECKSUM)); // After a crash, neither version counts as installed.
@@ -167,6 +167,7 @@ final class Installer {
             note(program.getKey(), host.machine().put(program.getKey(), program.getValue(), Access.PROGRAM));
         }
         note(Layout.ETCD_CHECKSUM, host.machine().put(Layout.ETCD_CHECKSUM, release.checksum() + "\n", Access.PUBLIC));
+        upgrade.requireRunnable();
     }
 
     /** The timer handles later renewals. */

@@ -4,6 +4,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Restart;
 import io.etcdaws.node.rules.setup.Tls;
@@ -116,20 +117,38 @@ record RunningEtcd(Host host, long process) {
             if (newEtcd.isEmpty()) {
                 EtcdUser.of(host.machine()).requireNoAccess(installedPath(host));
             }
-            requireNotTooOld(next, tls);
+            // The private directory may not allow programs to run. The check is repeated when the program is installed.
+            if (newEtcd.isEmpty() || run(next).succeeded()) {
+                requireNotTooOld(next, tls);
+            } else {
+                host.say("cannot run the new etcd in " + host.work()
+                        + ", so its version is only checked when it is installed, before etcd stops");
+            }
         }
         return restart;
     }
 
-    /** If a version cannot be read, the watch after the restart still finds an etcd that exits. */
-    private void requireNotTooOld(Path next, Tls tls) throws IOException, CommandFailed {
-        // etcd 3.4 needs the variable on arm64, even to print its version.
-        String printed = host.programs()
-                .run(List.of(next.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"))
-                .output();
+    /** Refuses a program that could not take the place of this process. Only warns if etcd does not tell the cluster's version. */
+    void requireNotTooOld(Path next, Tls tls) throws IOException, CommandFailed {
+        Programs.Result printed = run(next);
+        Optional<EtcdVersion> version = EtcdVersion.printedIn(printed.output()).map(EtcdVersion::parse);
+        if (version.isEmpty()) {
+            throw Host.failure(
+                    Wording.unchanged(next + " does not tell its version (exit code " + printed.exitCode() + ")"),
+                    Fix.of("use another release of etcd. To install this one without a restart, leave out --restart-etcd"));
+        }
         Optional<EtcdVersion> cluster = version(host, tls, "etcdcluster");
-        Host.refuse(versionIn(printed, "etcd Version: ")
-                .flatMap(version -> cluster.flatMap(it -> Restart.whyTooOld(version, it))));
+        if (cluster.isEmpty()) {
+            host.say("warning: etcd does not tell the version of its cluster, so it is unknown whether etcd "
+                    + version.get() + " can run there");
+            return;
+        }
+        Host.refuse(Restart.whyTooOld(version.get(), cluster.get()));
+    }
+
+    /** etcd 3.4 needs the variable on arm64, even to print its version. */
+    private Programs.Result run(Path etcd) throws IOException {
+        return host.programs().run(List.of(etcd.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"));
     }
 
     private static Optional<EtcdVersion> versionIn(String text, String before) {

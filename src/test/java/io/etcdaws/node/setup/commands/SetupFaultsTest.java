@@ -56,8 +56,8 @@ class SetupFaultsTest {
             host.downloads.putAll(downloads);
             host.write("/etc/fstab", "# table\n");
             host.write("/dev/b", start == Start.BLANK ? "\0".repeat(1 << 20) : "");
-            host.write("/proc/1/exe", program("amd", "old"));
-            host.write("/proc/2/exe", program("amd", "new"));
+            host.write("/proc/1/exe", program("amd", "etcd Version: 3.5.16"));
+            host.write("/proc/2/exe", program("amd", "etcd Version: 3.6.18"));
             host.prints("date", "9999999999");
             host.on("systemctl", this::systemctl);
             host.on("mountpoint", command -> answer(facts.contains("mounted")));
@@ -177,8 +177,8 @@ class SetupFaultsTest {
     @BeforeEach
     void packReleases() throws IOException {
         FakeHost packer = new FakeHost(directory);
-        oldRelease = packer.release("/old", program("amd", "old"));
-        newRelease = packer.release("/new", program("amd", "new"));
+        oldRelease = packer.release("/old", program("amd", "etcd Version: 3.5.16"));
+        newRelease = packer.release("/new", program("amd", "etcd Version: 3.6.18"));
         downloads = packer.downloads;
     }
 
@@ -239,6 +239,6 @@ class SetupFaultsTest {
         bench.host.on("renew", command -> answer(++bench.process == 0));
 
         bench.setup.fails(bench.options, 1, "etcd has started meanwhile");
-        assertEquals(program("amd", "new"), bench.host.read("/usr/local/bin/etcd"));
+        assertEquals(program("amd", "etcd Version: 3.6.18"), bench.host.read("/usr/local/bin/etcd"));
     }
 }

@@ -157,6 +157,54 @@ class SetupUpgradeTest {
         setup.refuses("--again --restart-etcd 5m", 1, "etcd 3.4 cannot run");
     }
 
+    /** As if the private directory were mounted with noexec. */
+    private void runNoUnpackedProgram() {
+        host.fault = answer -> command ->
+                command.get(0).contains("/etcd-linux/") ? new Result(127, "", "Permission denied") : answer.to(command);
+    }
+
+    @Test
+    void aVersionThatCanOnlyRunWhenItIsInstalledIsRefusedBeforeEtcdStops() throws IOException {
+        runNoUnpackedProgram();
+
+        setup.fails(
+                "--again --restart-etcd 5m " + host.release("/older", etcd("3.4.23")),
+                1,
+                "etcd 3.4 cannot run in a cluster that has the version 3.5");
+
+        assertRolledBack(false);
+        assertEquals(List.of(), host.calls("/opt"));
+    }
+
+    @Test
+    void anUpgradeWorksIfTheNewEtcdCanOnlyRunWhenItIsInstalled() throws IOException {
+        runNoUnpackedProgram();
+        restartEnds(0, 8);
+
+        assertTrue(setup.succeeds(upgrade).contains("its version is only checked when it is installed"));
+
+        assertEquals(etcd("3.6.17"), host.read("/usr/local/bin/etcd"));
+    }
+
+    @Test
+    void etcdIsNotStoppedForAProgramThatRunsNowhere() throws IOException {
+        runNoUnpackedProgram();
+        host.exits("/usr/local/bin/etcd --version", 127);
+
+        setup.fails(upgrade, 1, "does not tell its version (exit code 127)");
+
+        assertRolledBack(false);
+        assertEquals(List.of(), host.calls("/opt"));
+    }
+
+    @Test
+    void anUnknownVersionOfTheClusterIsAWarning() {
+        host.etcdVersions = "";
+        restartEnds(0, 8);
+
+        assertTrue(setup.succeeds(upgrade).contains("warning: etcd does not tell the version of its cluster"));
+    }
+
     @Test
     void aNodeThatCouldNotRestoreGetsAWarningBeforeTheFirstChange() throws IOException {
         String warning = "etcd-aws setup: warning: etcdutl is not on the PATH or in /usr/local/bin, and etcdctl 3.6.17";
