@@ -36,7 +36,8 @@ public record InstalledEtcdChecks(
 
     private Optional<Check> checkVersion() {
         Optional<Serving> member = seen.peers(Serving.class)
-                .filter(it -> it.reportsClusterVersion() && seen.clusters().ids().contains(it.cluster()))
+                .filter(it ->
+                        it.reportsClusterVersion() && seen.clusters().ids().contains(it.cluster()))
                 .reduce((one, other) -> EtcdVersion.isNewer(other.version(), one.version()) ? other : one);
         if (version.isPresent()) {
             return member.flatMap(it -> compare(version.get(), it));

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * @param added the peers that the last step has added, and which must now be probed
  * @param otherFamily the instances' addresses that {@code group.ip-family} does not choose. They are only asked if no member answers elsewhere
  */
-record Probes(Map<Address, Endpoint> asked, Map<Address, PeerState> states, List<Endpoint> added, List<Address> otherFamily) {
+record Probes(
+        Map<Address, Endpoint> asked, Map<Address, PeerState> states, List<Endpoint> added, List<Address> otherFamily) {
     /** Limits how many addresses a wrong member list can make this node probe. */
     private static final int MOST_ENDPOINTS = 250;
 
@@ -80,7 +81,8 @@ record Probes(Map<Address, Endpoint> asked, Map<Address, PeerState> states, List
         List<Member> members = states.values().stream()
                 .flatMap(state -> state.reportedMembers().stream())
                 .toList();
-        Probes more = asking(members.isEmpty() ? otherFamily.stream().map(endpoints).toList() : List.of(), states);
+        Probes more =
+                asking(members.isEmpty() ? otherFamily.stream().map(endpoints).toList() : List.of(), states);
         return more.areAnswered() ? withoutOtherFamilyExceptOf(members) : more;
     }
 

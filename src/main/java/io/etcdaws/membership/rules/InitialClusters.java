@@ -58,7 +58,8 @@ final class InitialClusters {
                     ? toJoin(view.orElseThrow(), observation)
                     : existing(self, ofGroup(observation, policy));
         }
-        Optional<Instance> instance = observation.group().find(self.id()).filter(it -> it.address().isPresent());
+        Optional<Instance> instance =
+                observation.group().find(self.id()).filter(it -> it.address().isPresent());
         PeerUrl url = peerUrlInOtherFamily(self, observation.dataDirectory())
                 .filter(kept -> instance.stream().allMatch(it -> it.isAt(kept.host())))
                 .orElse(policy.peerUrl(self.address()));
@@ -73,7 +74,8 @@ final class InitialClusters {
         return data.peerUrls().stream().anyMatch(url -> url.host().equals(self.address()))
                 ? Optional.empty()
                 : data.peerUrls().stream()
-                        .filter(url -> url.host().isInOtherFamilyThan(self.address()) && !url.host().isLocal())
+                        .filter(url -> url.host().isInOtherFamilyThan(self.address())
+                                && !url.host().isLocal())
                         .findFirst();
     }
 

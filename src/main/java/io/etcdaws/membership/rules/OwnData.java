@@ -304,7 +304,8 @@ public final class OwnData {
         return new Refuse(
                 address.isInOtherFamilyThan(self.address())
                         ? OtherIpFamily.toUse(address.isIpv6())
-                        : Fix.of("add " + self.address() + " to etcd's --listen-client-urls and --listen-peer-urls, and restart etcd"),
+                        : Fix.of("add " + self.address()
+                                + " to etcd's --listen-client-urls and --listen-peer-urls, and restart etcd"),
                 Rule.START_WITH_OWN_DATA.because("etcd on this node serves at " + address + ", but not at "
                         + self.address() + ", where etcd-aws asks it"));
     }

@@ -135,7 +135,8 @@ record RunningEtcd(Host host, long process) {
         if (version.isEmpty()) {
             throw Host.failure(
                     Wording.unchanged(next + " does not tell its version (exit code " + printed.exitCode() + ")"),
-                    Fix.of("use another release of etcd. To install this one without a restart, leave out --restart-etcd"));
+                    Fix.of(
+                            "use another release of etcd. To install this one without a restart, leave out --restart-etcd"));
         }
         Optional<EtcdVersion> cluster = version(host, tls, "etcdcluster");
         if (cluster.isEmpty()) {

@@ -63,7 +63,8 @@ public record EtcdTool(Path program, Runner runner) {
         if (problem.isPresent()) {
             throw new CommandFailed(ExitCode.CONFIGURATION, problem.get());
         }
-        return new EtcdTool(findProgram("etcdutl").or(() -> findProgram("etcdctl")).orElseThrow());
+        return new EtcdTool(
+                findProgram("etcdutl").or(() -> findProgram("etcdctl")).orElseThrow());
     }
 
     /** Why this machine cannot restore a snapshot, or may be unable to. */

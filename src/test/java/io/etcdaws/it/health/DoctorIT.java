@@ -52,7 +52,8 @@ class DoctorIT extends WholeProgramTest {
         group.cloud().setDesired(2);
         LabNode replacement = group.launch().knowingItsData().withEtcd(Etcd.V3_5);
         replacement.decideAndStartEtcd();
-        Awaitility.await("the exit of etcd").until(() -> !replacement.machine().etcd().runs());
+        Awaitility.await("the exit of etcd")
+                .until(() -> !replacement.machine().etcd().runs());
 
         String said = replacement.run("doctor").stdout();
 
@@ -80,10 +81,14 @@ class DoctorIT extends WholeProgramTest {
         String backup = "file://" + Files.createDirectory(directory.resolve("backup"));
         node.with("PATH", programs + ":/usr/bin:/bin").with("ETCD_AWS_SNAPSHOT_LOCATION", backup);
         node.run("snapshot", "save").succeeded();
-        String[] export = {"snapshot", "export", "latest", directory.resolve("export.db").toString()};
+        String[] export = {
+            "snapshot", "export", "latest", directory.resolve("export.db").toString()
+        };
         String fix = "To fix: copy etcdutl of etcd 3.6.";
 
-        assertMatches("warn  versions: etcdutl is not on the PATH.*" + fix, node.run("doctor").stdout());
+        assertMatches(
+                "warn  versions: etcdutl is not on the PATH.*" + fix,
+                node.run("doctor").stdout());
         assertEnds(2, fix, node.run("snapshot", "restore", "latest", "--replace", "--yes"));
         assertEnds(2, fix, node.run(export));
         assertEnds(7, fix, node.run("snapshot", "verify"));

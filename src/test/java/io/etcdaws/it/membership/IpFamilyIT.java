@@ -8,9 +8,9 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.sandbox.aws.SubnetType;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,8 @@ class IpFamilyIT extends WholeProgramTest {
         keepsItsAddressAndNamesTheSetting(group, "ipv6", "ipv4");
     }
 
-    private static void keepsItsAddressAndNamesTheSetting(LabGroup group, String wrong, String right) throws IOException {
+    private static void keepsItsAddressAndNamesTheSetting(LabGroup group, String wrong, String right)
+            throws IOException {
         LabNode member = group.node(0).knowingItsData().with(SETTING, wrong);
         member.etcdctl("put", "key", "old").succeeded();
         member.killEtcd();
@@ -62,7 +63,8 @@ class IpFamilyIT extends WholeProgramTest {
 
         second.with(SETTING, right).decideAndStartEtcd();
         Awaitility.await("the second member")
-                .until(() -> second.etcdctl("get", "key", "--consistency=s").stdout().equals("key\nold\n"));
+                .until(() ->
+                        second.etcdctl("get", "key", "--consistency=s").stdout().equals("key\nold\n"));
     }
 
     private static List<Address> ownHostsOf(LabNode node) {

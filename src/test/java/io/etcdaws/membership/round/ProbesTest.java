@@ -133,7 +133,10 @@ class ProbesTest {
                 instance(1),
                 Lines.instance("b InService running fd00::2 54.1.2.3"),
                 Lines.instance("c InService running fd00::3"));
-        return answered(answered(answered(first(Role.MEMBER, group), address(1), STOPPED), address(2), second), address(3), STOPPED);
+        return answered(
+                answered(answered(first(Role.MEMBER, group), address(1), STOPPED), address(2), second),
+                address(3),
+                STOPPED);
     }
 
     private static Probes answered(Probes probes, Address peer, PeerState state) {
@@ -143,24 +146,32 @@ class ProbesTest {
     @Test
     void asksInTheOtherIpFamilyOnlyIfNoMemberAnswers() {
         assertTrue(ofDualStack(serving(1, A)).areAnswered());
-        assertEquals(List.of(IPV6_OF_2.host(), IPV6_OF_3.host()), hosts(ofDualStack(STOPPED).added()));
+        assertEquals(
+                List.of(IPV6_OF_2.host(), IPV6_OF_3.host()),
+                hosts(ofDualStack(STOPPED).added()));
     }
 
     @Test
     void anAnswerInTheOtherIpFamilyCountsOnlyWhereAMemberIsListed() {
         PeerState member = serving(2, member(2, "i-0000000b", "http://[fd00::2]:2380"));
 
-        Probes probes = answered(answered(ofDualStack(STOPPED), IPV6_OF_2, member), IPV6_OF_3, new PeerState.Silent("timeout"));
+        Probes probes =
+                answered(answered(ofDualStack(STOPPED), IPV6_OF_2, member), IPV6_OF_3, new PeerState.Silent("timeout"));
 
         assertTrue(probes.areAnswered());
-        assertEquals(Set.of(address(1), address(2), address(3), IPV6_OF_2), probes.states().keySet());
+        assertEquals(
+                Set.of(address(1), address(2), address(3), IPV6_OF_2),
+                probes.states().keySet());
         assertEquals(probes.states().keySet(), probes.asked().keySet());
     }
 
     @Test
     void asksAtNoPublicIpv4Address() {
-        Group group = group(Lines.instance("i-0000000b fd00::2 InService running 10.0.0.2 54.1.2.3 172.32.0.1 b.example"));
+        Group group =
+                group(Lines.instance("i-0000000b fd00::2 InService running 10.0.0.2 54.1.2.3 172.32.0.1 b.example"));
 
-        assertEquals(List.of("10.0.0.2"), hosts(answered(first(Role.PROXY, group), IPV6_OF_2, STOPPED).added()));
+        assertEquals(
+                List.of("10.0.0.2"),
+                hosts(answered(first(Role.PROXY, group), IPV6_OF_2, STOPPED).added()));
     }
 }

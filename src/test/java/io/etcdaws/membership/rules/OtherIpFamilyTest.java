@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
-import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
@@ -54,7 +54,8 @@ class OtherIpFamilyTest {
         DataDirectory data =
                 scene.observation().dataDirectory().withPeerUrls(List.of(PeerUrl.parse("http://" + before + ":2380")));
 
-        WritePeersFile write = (WritePeersFile) Decider.decide(seen(data, Lines.instance("i-0000000a " + instance)), scene.policy());
+        WritePeersFile write =
+                (WritePeersFile) Decider.decide(seen(data, Lines.instance("i-0000000a " + instance)), scene.policy());
 
         assertEquals(
                 List.of(Address.parse(after)),

@@ -160,7 +160,8 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
             }
         }
         // A program of a release prints its own content.
-        return new Result(0, line.matches(".* --version|.*etcdctl version") ? Files.readString(Path.of(command.get(0))) : "", "");
+        return new Result(
+                0, line.matches(".* --version|.*etcdctl version") ? Files.readString(Path.of(command.get(0))) : "", "");
     }
 
     @Override

@@ -71,7 +71,8 @@ public enum NodeFault {
         }
         PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
         NodeFault fault = of(instance.state(), etcd, seen);
-        if (fault == UNREACHABLE && instance.address().stream().anyMatch(seen.self().address()::isInOtherFamilyThan)) {
+        if (fault == UNREACHABLE
+                && instance.address().stream().anyMatch(seen.self().address()::isInOtherFamilyThan)) {
             return UNREACHABLE_IN_OTHER_FAMILY;
         }
         return seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault;
@@ -116,7 +117,8 @@ public enum NodeFault {
             case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
             case ONLY_AT_IPV4, ONLY_AT_IPV6 -> OtherIpFamily.toUse(this == ONLY_AT_IPV6);
             case UNREACHABLE_IN_OTHER_FAMILY ->
-                Fix.of("only one of this node and that instance uses IPv6. Give all instances an address in the IP family of the cluster, and set group.ip-family to it")
+                Fix.of(
+                                "only one of this node and that instance uses IPv6. Give all instances an address in the IP family of the cluster, and set group.ip-family to it")
                         .then(UNREACHABLE.fixFor(instances).after("if both have both families, "));
             case UNREACHABLE ->
                 Fix.of(
