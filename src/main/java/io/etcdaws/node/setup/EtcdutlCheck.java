@@ -1,9 +1,9 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.Etcdutl;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.platform.datadir.Etcdutl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

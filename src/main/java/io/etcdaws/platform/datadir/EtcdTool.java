@@ -1,7 +1,6 @@
 package io.etcdaws.platform.datadir;
 
 import com.google.gson.JsonParser;
-import io.etcdaws.model.Etcdutl;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailed;

@@ -1,4 +1,4 @@
-package io.etcdaws.model;
+package io.etcdaws.platform.datadir;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
