@@ -6,11 +6,13 @@ import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
 import io.etcdaws.membership.rules.Forming;
 import io.etcdaws.membership.rules.Recheck;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
@@ -35,6 +37,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * files. It has one {@link PeerProber} for each peer of the last observation.
  */
 final class Observer {
+    /** A firewall may drop the other IP family, and an observation that takes too long forms no cluster. */
+    private static final Duration FOR_OTHER_FAMILY = Duration.ofSeconds(2);
+
     sealed interface Command {}
 
     /**
@@ -169,6 +174,10 @@ final class Observer {
             boolean brief = task.request().recheck().isStatusEnough(peer.address(), draft.self(), draft.group());
             PeerProber.Depth depth = brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL;
             proberOf(peer).tell(new PeerProber.Probe(task.id(), depth, replyTo));
+            if (mayForm(draft.group()) && probes.searchesOtherFamilyAt(peer)) {
+                var silence = new PeerProber.Result(task.id(), peer, PeerState.Silent.NOT_ASKED);
+                context.scheduleOnce(FOR_OTHER_FAMILY, context.getSelf(), new PeerProbed(silence));
+            }
         }
         if (probes.areAnswered()) {
             stopProbersExcept(probes.asked().values());
@@ -177,6 +186,10 @@ final class Observer {
         return Supervisor.escalating(Command.class)
                 .onMessage(PeerProbed.class, probed -> onProbed(task, draft, probes, probed.result()))
                 .build();
+    }
+
+    private static boolean mayForm(Group group) {
+        return group.clusterTag().stream().allMatch(ClusterTag::forming);
     }
 
     private Behavior<Command> onProbed(Task task, ObservationDraft draft, Probes probes, PeerProber.Result result) {

@@ -115,6 +115,12 @@ record Probes(
         return peer.equals(asked.get(peer.address())) && !states.containsKey(peer.address());
     }
 
+    /** Whether this peer is only asked because no member has answered elsewhere. */
+    boolean searchesOtherFamilyAt(Endpoint peer) {
+        return otherFamily.contains(peer.address())
+                && states.values().stream().allMatch(it -> it.reportedMembers().isEmpty());
+    }
+
     boolean areAnswered() {
         return states.keySet().containsAll(asked.keySet());
     }

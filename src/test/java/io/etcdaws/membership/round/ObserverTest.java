@@ -13,12 +13,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.etcdaws.OneThread;
+import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.LookUp;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.PeerProber.Probe;
+import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Recheck;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
@@ -114,6 +116,19 @@ class ObserverTest extends ActorFixture {
         assertEquals(PeersFileState.MISSING, seen.peersFile());
         assertEquals(3, seen.sightings().size(), "the group holds all members, so none is looked up");
         assertEquals(List.of(Awaited.AWS, Awaited.PEERS, Awaited.DISK), progress.receiveSeveralMessages(3));
+    }
+
+    @Test
+    void aGroupWithoutTagWaitsOnlyBrieflyForTheOtherIpFamily() {
+        etcd.answer(1, new NotServing());
+        var real = probers;
+        probers = peer -> peer.address().isIpv6() ? played() : real.apply(peer);
+        observe(Samples.group(Lines.instance("a InService running fd00::1")));
+        second.receiveMessage();
+
+        pass(Duration.ofSeconds(2));
+
+        assertEquals(Set.of(address(1)), observed().peers().keySet());
     }
 
     @Test
