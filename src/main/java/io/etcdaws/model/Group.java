@@ -71,7 +71,7 @@ public record Group(
     }
 
     Group withTag(ClusterTag other) {
-        return new Group(name, desiredCapacity, instances, Optional.of(other), weights, lastPause);
+        return new Group(name, desiredCapacity, instances, Optional.of(other), weights, lastPause, tagKeys);
     }
 
     /**

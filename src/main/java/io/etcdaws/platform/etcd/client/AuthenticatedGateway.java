@@ -52,6 +52,11 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
                 .thenApply(HttpReply::orRefusal);
     }
 
+    /** For many requests at once, which must not each log in. Fails if etcd refuses the present token. */
+    CompletionStage<HttpReply> callWithoutLogin(String path, EtcdJson request) {
+        return post(path, request, tokens().of(baseUrl)).thenApply(HttpReply::orRefusal);
+    }
+
     /** Any HTTP status counts as an answer. */
     CompletionStage<HttpReply> postAnonymously(String path, EtcdJson request) {
         return post(path, request, Optional.empty());

@@ -158,8 +158,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
 
     /** See {@link ChangeSource#timeToLiveWithoutLogin}. */
     CompletionStage<OptionalLong> timeToLiveWithoutLogin(long lease) {
-        Optional<String> token = conversation.connections().token();
-        return timeToLive(lease, (path, request) -> post(path, request, token).thenApply(HttpReply::orRefusal));
+        return timeToLive(lease, gateway()::callWithoutLogin);
     }
 
     private static CompletionStage<OptionalLong> timeToLive(
