@@ -99,12 +99,11 @@ public record BackupFacts(
                 Optional.empty());
     }
 
+    /** The check of the snapshots has failed already, so the loss only adds advice. */
     private Optional<BackupLoss> findLoss(Snapshots snapshots) {
-        try {
-            return new LossSearch(stores, Optional.empty(), Optional.of(snapshots)).find();
-        } catch (IOException e) {
-            return Optional.empty(); // The check of the bucket reports a role that may not read versions.
-        }
+        return new LossSearch(stores, Optional.empty(), Optional.of(snapshots))
+                .run()
+                .flatMap(BackupLoss::foundBy);
     }
 
     /** Empty for a directory. */

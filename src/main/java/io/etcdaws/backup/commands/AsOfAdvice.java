@@ -9,6 +9,7 @@ import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -24,13 +25,9 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tells the operator about {@code --as-of}: what it does if it is given, and otherwise that the backup has lost files. */
 record AsOfAdvice(Session session) {
-
-    private static final Logger log = LoggerFactory.getLogger(AsOfAdvice.class);
 
     interface Reading<T> {
         T run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse;
@@ -72,7 +69,7 @@ record AsOfAdvice(Session session) {
     }
 
     private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
-        Optional<BackupLoss> loss = failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
+        Optional<BackupLoss> loss = lossBehind(failure);
         Optional<DataVersion> offered =
                 failure instanceof RefusedChoice it ? it.offered().map(Candidate::version) : Optional.empty();
         return loss.map(it -> request.isPresent()
@@ -81,25 +78,35 @@ record AsOfAdvice(Session session) {
                                 offered,
                                 request.get().call(),
                                 request.get().wantsLatest())
-                        : failure.problem().and(it.toString()).then(toRead(it)))
+                        : failure.problem().and(it.toString()).then(toRead(it.since())))
                 .map(problem -> new CommandFailed(failure.exitCode(), problem))
                 .orElse(failure);
     }
 
-    private String hint(BackupLoss loss, Optional<Restore.Request> request) {
-        return request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))
-                ? loss.toString()
-                : Fix.of(loss.toString()).then(toRead(loss)).toString();
+    /** A second search could fail, and leave the refusal with advice that loses data. */
+    private Optional<BackupLoss> lossBehind(CommandFailed failure) {
+        if (failure instanceof RefusedChoice refusal && refusal.lostFiles().isPresent()) {
+            return refusal.lostFiles().flatMap(BackupLoss::foundBy);
+        }
+        return failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
     }
 
-    private Fix toRead(BackupLoss loss) {
+    private String hint(BackupLoss loss, Optional<Restore.Request> request) {
+        if (request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))) {
+            return loss.toString();
+        }
+        Instant time = request.map(it -> loss.asOfFor(it.call(), true)).orElse(loss.since());
+        return Fix.of(loss.toString()).then(toRead(time)).toString();
+    }
+
+    private Fix toRead(Instant time) {
         Invocation invocation = session.invocation();
         return Fix.of(
                 "read the backup as it was before",
-                invocation.repeatedWith(
-                        invocation.arguments(), "--as-of", loss.since().toString()));
+                invocation.repeatedWith(invocation.arguments(), "--as-of", time.toString()));
     }
 
+    /** Warns if the search could not run. It is silent about a role that may never search, which doctor reports. */
     private Optional<BackupLoss> findLoss() {
         Invocation invocation = session.invocation();
         BackupAccess access = BackupAccess.of(session);
@@ -111,11 +118,10 @@ record AsOfAdvice(Session session) {
                         .filter(any -> invocation.command().usage().options().contains(SourceOptions.AT))
                         .flatMap(SnapshotLocations::parseArgument));
         Optional<Snapshots> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
-        try {
-            return new LossSearch(access::store, url, own).find();
-        } catch (IOException e) {
-            log.debug("cannot list the versions of the backup", e); // Older roles may not. doctor says so.
-            return Optional.empty();
+        Optional<CheckResult<BackupLoss>> search = new LossSearch(access::store, url, own).run();
+        if (search.isPresent() && search.get() instanceof CheckResult.CouldNotRun<BackupLoss> unknown) {
+            session.terminal().errors().println(BackupLoss.CANNOT_CHECK + unknown.cause());
         }
+        return search.flatMap(BackupLoss::foundBy);
     }
 }

@@ -201,7 +201,7 @@ final class Chooser {
         if (chosen == null) {
             Optional<Refusal> refusal = now.refusal();
             if (refusal.isPresent()) {
-                throw new RefusedChoice(exitCodeOf(refusal.get(), now), refusal.get());
+                throw new RefusedChoice(exitCodeOf(refusal.get(), now), refusal.get(), inventory);
             }
             chosen = UsersChoice.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
         }

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.BackupInventory;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.FromStandardInput;
 import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.rules.restore.Loss;
@@ -92,7 +92,8 @@ final class Search {
                 .filter(any -> !seen.clusters().serves())
                 .flatMap(it -> it.backup().absentChanges())
                 .ifPresent(ports.operator()::warn);
-        chooser.add(lostFiles(terms, backup.map(Backup::files)));
+        // A backup that cannot be listed is a finding already, and the search would wait for it again.
+        chooser.add(lostFiles(terms, chooser.backup().map(it -> it.backup().files())));
         return chooser;
     }
 
@@ -170,18 +171,14 @@ final class Search {
     }
 
     /** Older data must not pass for the latest if newer files were deleted, unless the operator agrees. */
-    private List<BackupLoss> lostFiles(Terms terms, Optional<Snapshots> own) {
+    private List<Finding.LostFilesCheck> lostFiles(Terms terms, Optional<Snapshots> own) {
         if (!request.wantsLatest() || request.call().asOf().isPresent() || terms.accept(Loss.Need.CONFIRMATION)) {
             return List.of();
         }
-        try {
-            return new LossSearch(ports.stores()::store, request.location(), own)
-                    .find().stream().toList();
-        } catch (IOException e) {
-            // Roles of earlier releases may not list versions, and a restore must work with them, too.
-            ports.operator().warn("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
-            return List.of();
-        }
+        return new LossSearch(ports.stores()::store, request.location(), own)
+                .runPatiently(ports.operator()::warn).stream()
+                        .map(Finding.LostFilesCheck::new)
+                        .toList();
     }
 
     private Optional<Source> fileAt(BackupUrl url) throws IOException, CommandFailed {

@@ -72,6 +72,11 @@ record S3Refusal(int status, String code, String message, Optional<String> regio
         return code.equals("ExpiredToken") || code.equals("TokenRefreshRequired");
     }
 
+    /** Whether the store lacks the operation. */
+    boolean isUnsupported() {
+        return status == 501 || status == 405 || code.equals("NotImplemented");
+    }
+
     /** Whether a file of that name exists, or has changed. */
     boolean isFailedCondition() {
         return status == 412 || code.equals("PreconditionFailed");

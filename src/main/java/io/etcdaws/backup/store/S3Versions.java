@@ -1,6 +1,8 @@
 package io.etcdaws.backup.store;
 
 import io.etcdaws.backup.rules.FileVersion;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -35,17 +37,49 @@ public final class S3Versions {
 
     private static final int COMPARED_AT_ONCE = 16;
 
+    private static final int BATCH = 100;
+
+    /** The id that S3 gives to a content in a bucket without versioning. Some stores leave it out. */
+    private static final String NO_ID = "null";
+
+    private interface Visitor {
+        /** Returns whether it wants the next one. */
+        boolean visit(FileVersion version) throws IOException;
+    }
+
     /** A version, or without an id the marker of a deletion. */
     private record Entry(String key, Optional<String> id, Instant at, boolean latest, long size, String etag) {}
+
+    /** Decides how long a request may take, and whether it is repeated. */
+    public interface Sender {
+        <T> T send(Retry.Attempt<T, IOException> request) throws IOException;
+    }
 
     private final S3Store store;
     private final S3Bucket bucket;
     private final String prefix;
+    private final Sender sender;
 
     S3Versions(S3Store store, S3Bucket bucket, String prefix) {
+        this(store, bucket, prefix, Retry.Attempt::run);
+    }
+
+    private S3Versions(S3Store store, S3Bucket bucket, String prefix, Sender sender) {
         this.store = store;
         this.bucket = bucket;
         this.prefix = prefix;
+        this.sender = sender;
+    }
+
+    /** The same, but each listing and each read of this class goes through a sender. */
+    public S3Versions through(Sender other) {
+        return new S3Versions(store, bucket, prefix, other);
+    }
+
+    /** Whether a failure means that the store has no versions, or that the role may not read them. */
+    public static boolean areUnavailable(Exception failure) {
+        return S3Refusal.in(failure).filter(S3Refusal::isUnsupported).isPresent()
+                || (failure.getCause() instanceof AwsFailure cause && cause.kind() == AwsFailure.Kind.DENIED);
     }
 
     /** Whether the bucket keeps what is deleted or overwritten from now on. */
@@ -62,15 +96,45 @@ public final class S3Versions {
 
     /** Passes on the versions of the files whose names begin with one text and go on above another, by name, while the visitor returns true. */
     public void visit(String start, String after, Predicate<FileVersion> visitor) throws IOException {
-        ListObjectVersionsRequest.Builder request =
-                request(start).keyMarker(after.isEmpty() ? null : prefix + start + after);
+        visitPages(request(start, after), visitor::test);
+    }
+
+    /** The first versions that {@link #visit} would pass on, usually from one short page. */
+    public List<FileVersion> firstAfter(String start, String after, int most) throws IOException {
+        List<FileVersion> first = new ArrayList<>();
+        // A deleted file also has a marker.
+        visitPages(request(start, after).maxKeys(2 * most), it -> first.add(it) && first.size() < most);
+        return first;
+    }
+
+    /** Like {@link #visit}, but passes on the {@link #originals}. */
+    public void visitOriginals(String start, String after, Predicate<FileVersion> visitor) throws IOException {
+        List<FileVersion> batch = new ArrayList<>();
+        visitPages(request(start, after), version -> {
+            if (batch.size() >= BATCH && !batch.get(batch.size() - 1).name().equals(version.name())) {
+                boolean wantsMore = originals(batch).stream().allMatch(visitor);
+                batch.clear();
+                if (!wantsMore) {
+                    return false;
+                }
+            }
+            return batch.add(version);
+        });
+        for (FileVersion original : originals(batch)) {
+            if (!visitor.test(original)) {
+                return;
+            }
+        }
+    }
+
+    private void visitPages(ListObjectVersionsRequest.Builder request, Visitor visitor) throws IOException {
         Optional<Entry> previous = Optional.empty();
         ListObjectVersionsResponse page;
         do {
             page = nextPage(request);
             for (Entry entry : entries(page)) {
                 Optional<Entry> newer = previous.filter(it -> it.key().equals(entry.key()));
-                if (entry.id().isPresent() && !visitor.test(version(entry, newer))) {
+                if (entry.id().isPresent() && !visitor.visit(version(entry, newer))) {
                     return;
                 }
                 previous = Optional.of(entry);
@@ -78,8 +142,13 @@ public final class S3Versions {
         } while (Boolean.TRUE.equals(page.isTruncated()));
     }
 
-    public InputStream open(FileVersion version) throws IOException {
-        return store.open(version.name(), version.id());
+    /** The beginning of a content. */
+    public byte[] read(FileVersion version, int mostBytes) throws IOException {
+        return sender.send(() -> {
+            try (InputStream content = store.open(version.name(), version.id())) {
+                return content.readNBytes(mostBytes);
+            }
+        });
     }
 
     /** Applies {@link FileVersion#originals} to what {@link #visit} has passed on. */
@@ -104,14 +173,17 @@ public final class S3Versions {
     private Map<FileVersion, String> hashHeads(List<FileVersion> files) throws IOException {
         Map<FileVersion, String> hashes = new HashMap<>();
         for (int from = 0; from < files.size(); from += COMPARED_AT_ONCE) {
-            List<S3Bucket.Call<String>> calls = files.stream()
-                    .skip(from)
-                    .limit(COMPARED_AT_ONCE)
-                    .map(this::hashHead)
-                    .toList();
-            for (int i = 0; i < calls.size(); i++) {
-                hashes.put(files.get(from + i), calls.get(i).await());
-            }
+            List<FileVersion> some = files.subList(from, Math.min(files.size(), from + COMPARED_AT_ONCE));
+            hashes.putAll(sender.send(() -> hashHeadsAtOnce(some)));
+        }
+        return hashes;
+    }
+
+    private Map<FileVersion, String> hashHeadsAtOnce(List<FileVersion> files) throws IOException {
+        List<S3Bucket.Call<String>> calls = files.stream().map(this::hashHead).toList();
+        Map<FileVersion, String> hashes = new HashMap<>();
+        for (int i = 0; i < calls.size(); i++) {
+            hashes.put(files.get(i), calls.get(i).await());
         }
         return hashes;
     }
@@ -150,11 +222,11 @@ public final class S3Versions {
                         page.versions().stream()
                                 .map(it -> new Entry(
                                         it.key(),
-                                        Optional.of(it.versionId()),
+                                        Optional.of(Objects.requireNonNullElse(it.versionId(), NO_ID)),
                                         it.lastModified(),
                                         Boolean.TRUE.equals(it.isLatest()),
                                         Objects.requireNonNullElse(it.size(), 0L),
-                                        Objects.requireNonNullElse(it.eTag(), it.versionId()))),
+                                        Objects.requireNonNullElse(it.eTag(), String.valueOf(it.versionId())))),
                         page.deleteMarkers().stream()
                                 .map(it -> new Entry(
                                         it.key(),
@@ -172,7 +244,7 @@ public final class S3Versions {
 
     /** Those that have a version of any time. */
     public List<String> directories(String parent) throws IOException {
-        ListObjectVersionsRequest.Builder request = request(parent).delimiter("/");
+        ListObjectVersionsRequest.Builder request = request(parent, "").delimiter("/");
         List<String> names = new ArrayList<>();
         ListObjectVersionsResponse page;
         do {
@@ -187,16 +259,18 @@ public final class S3Versions {
     }
 
     /** Encoded, because one name that XML cannot hold would break the whole listing. */
-    private ListObjectVersionsRequest.Builder request(String start) {
+    private ListObjectVersionsRequest.Builder request(String start, String after) {
         return ListObjectVersionsRequest.builder()
                 .bucket(bucket.name())
                 .prefix(prefix + start)
+                .keyMarker(after.isEmpty() ? null : prefix + start + after)
                 .encodingType(EncodingType.URL);
     }
 
     /** Moves the request on. A page may end between two versions of a file, so it has two markers. */
     private ListObjectVersionsResponse nextPage(ListObjectVersionsRequest.Builder request) throws IOException {
-        ListObjectVersionsResponse page = bucket.call(LIST, s3 -> s3.listObjectVersions(request.build()));
+        ListObjectVersionsRequest next = request.build();
+        ListObjectVersionsResponse page = sender.send(() -> bucket.callSmall(LIST, s3 -> s3.listObjectVersions(next)));
         String version = page.nextVersionIdMarker();
         request.keyMarker(page.nextKeyMarker()).versionIdMarker("".equals(version) ? null : version);
         return page;

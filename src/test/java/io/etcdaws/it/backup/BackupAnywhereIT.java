@@ -185,6 +185,29 @@ class BackupAnywhereIT extends WholeProgramTest {
     }
 
     @Test
+    void theAdviceForAnEmptiedBucketGivesAMomentWhoseFilesWereDeletedFirst() throws IOException {
+        long wanted = writeAndRecord("a", "wanted").last();
+        writeAndRecord("a", "later");
+        etcd.node().run("snapshot", "save").succeeded();
+        writeAndRecord("a", "newest");
+        endProgram();
+        etcd.node().terminate();
+        quietMoment();
+        List<String> names = store.list("@changes/");
+        for (String name : names.subList(0, names.size() - 1)) {
+            store.delete(name);
+        }
+        quietMoment();
+        S3Server.cli("s3 rm --recursive " + S3Server.location(part) + "/");
+
+        LabNode laptop = laptop();
+        Processes.Result refused = laptop.run("snapshot", "export", url(), "etcd.db", "--revision", "" + wanted);
+
+        assertEnds(2, " --as-of ", refused);
+        assertTrue(laptop.run(RestoringTest.adviceIn(refused)).succeeded().contains("etcd.db: revision " + wanted));
+    }
+
+    @Test
     void filesThatAreUploadedAgainUnchangedAreNotLost() throws IOException {
         writeAndRecord("a", "before");
         for (String name : store.list("")) {

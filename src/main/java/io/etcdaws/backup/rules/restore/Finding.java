@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.Address;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /** One entry of an {@link Inventory}. */
 public sealed interface Finding
         permits Candidate,
-                BackupLoss,
+                Finding.LostFilesCheck,
                 Finding.Continuation,
                 Finding.Flaw,
                 Finding.OtherKeys,
@@ -88,6 +89,9 @@ public sealed interface Finding
 
     /** A place that may have any data, such as a bucket that does not answer. The reason continues "etcd-aws". */
     record Unexamined(String why) implements Finding {}
+
+    /** What the versions of the bucket say about files that were deleted or overwritten. */
+    record LostFilesCheck(CheckResult<BackupLoss> result) implements Finding {}
 
     /** The store has not handed out all that it has, so a later command may find better data. Other findings say what is missing. */
     record StoreFault() implements Finding {}

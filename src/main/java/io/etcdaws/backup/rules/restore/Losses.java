@@ -5,6 +5,7 @@ import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Loss.Need;
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.model.advice.Wording.Rerun;
@@ -284,10 +285,23 @@ final class Losses {
     }
 
     private Stream<Loss> lostFiles(Candidate data) {
-        return inventory
-                .all(BackupLoss.class)
-                .filter(it -> it.isBeyond(data.version())
-                        && !(intent instanceof Intent.AtMoment || intent instanceof Intent.Named))
+        if (intent instanceof Intent.AtMoment || intent instanceof Intent.Named) {
+            return Stream.empty();
+        }
+        return inventory.all(Finding.LostFilesCheck.class).flatMap(it -> lossShownBy(it.result(), data).stream());
+    }
+
+    /** A search that could not run needs the same consent as the loss that it might have found. */
+    private static Optional<Loss> lossShownBy(CheckResult<BackupLoss> search, Candidate data) {
+        if (search instanceof CheckResult.CouldNotRun<BackupLoss> unknown) {
+            return Optional.of(new Loss(
+                    Need.CONFIRMATION,
+                    "newer files of the backup may have been deleted, and etcd-aws cannot check that ("
+                            + unknown.cause().text() + ")",
+                    TRY_AGAIN));
+        }
+        return BackupLoss.foundBy(search)
+                .filter(it -> it.isBeyond(data.version()))
                 .map(it -> new Loss(Need.CONFIRMATION, "the newest files of the backup are lost"));
     }
 

@@ -26,7 +26,12 @@ public final class SnapshotLoss {
         return files.stream()
                 .flatMap(file -> file.ended().filter(end -> !mayBePruned(file, end, times)).stream())
                 .sorted(Comparator.reverseOrder())
-                .reduce((later, earlier) -> earlier.plus(BETWEEN_INCIDENTS).isAfter(later) ? earlier : later);
+                .reduce((later, earlier) -> isOneIncident(earlier, later) ? earlier : later);
+    }
+
+    /** Whether two losses are so close that they count as one. */
+    public static boolean isOneIncident(Instant one, Instant other) {
+        return Duration.between(one, other).abs().compareTo(BETWEEN_INCIDENTS) < 0;
     }
 
     /** The first description after a file may be its own. */

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,6 +18,39 @@ class BackupLossTest {
     private static Optional<DataVersion> at(long revision) {
         return Optional.of(new DataVersion(Optional.of(Samples.CLUSTER), revision, Samples.T0))
                 .filter(it -> revision > 0);
+    }
+
+    private static BackupLoss.State state(int second, long revision) {
+        return new BackupLoss.State(Samples.T0.plusSeconds(second), at(revision));
+    }
+
+    @Test
+    void ifTheRecordingWentOnEachCommandGetsTheTimeThatHasItsData() {
+        BackupLoss loss = new BackupLoss("etcd", state(1, 9), state(58, 12), at(0), at(12), at(12));
+        RestoreCall latest = RestoreCall.of("latest");
+        Map<RestoreCall, Integer> seconds = Map.of(
+                latest,
+                58,
+                latest.at(Moment.atRevision(10)),
+                58,
+                latest.at(Moment.at(Samples.T0.plusSeconds(30))),
+                58,
+                RestoreCall.of("c1/2026-01-01T120030Z"),
+                58,
+                latest.at(Moment.atRevision(9)),
+                1,
+                latest.at(Moment.atRevision(10, new ClusterId(0xc0))),
+                1,
+                latest.at(Moment.at(Samples.T0.minusSeconds(30))),
+                1,
+                RestoreCall.of("c1/2026-01-01T000000Z"),
+                1);
+
+        seconds.forEach((call, second) -> assertEquals(
+                List.of(call.readingAsOf(Optional.of(Samples.T0.plusSeconds(second)))),
+                loss.addedTo(Problem.of("no data"), Optional.empty(), call, call.equals(latest))
+                        .fix()
+                        .commands()));
     }
 
     @ParameterizedTest
@@ -27,7 +63,7 @@ class BackupLossTest {
     })
     void theEarlierBackupIsAdvisedOnlyIfItLeadsFurther(
             long before, long left, long lost, long newest, boolean advised, boolean lacksWrites) {
-        BackupLoss loss = new BackupLoss("etcd", Samples.T0, at(before), at(left), at(lost), at(newest));
+        BackupLoss loss = new BackupLoss("etcd", state(0, before), state(0, before), at(left), at(lost), at(newest));
 
         assertEquals(advised, loss.wasBetterThan(Optional.empty()));
         assertEquals(lacksWrites, loss.toString().contains("later writes"));
@@ -37,7 +73,7 @@ class BackupLossTest {
     @CsvSource({"latest, false", "c1/2026-01-01T000000Z, true"})
     void theAdviceToReadAnEarlierBackupRepeatsReplaceOnlyForOlderData(String source, boolean repeats) {
         Optional<DataVersion> lost = Optional.of(new DataVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
-        BackupLoss loss = new BackupLoss("etcd", Samples.T0, lost, Optional.empty(), lost, lost);
+        BackupLoss loss = new BackupLoss("etcd", state(0, 9), state(0, 9), Optional.empty(), lost, lost);
         RestoreCall call = RestoreCall.of(source).replacing(true);
 
         Problem refusal = loss.addedTo(Problem.of("no data"), Optional.empty(), call, call.isLatest());
