@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
 public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url, Optional<Snapshots> own) {
     private static final Logger log = LoggerFactory.getLogger(LossSearch.class);
 
-    /** For each request, so that a store that hangs ends the search, and a large backup does not. */
+    /** For each request, so that a large backup does not end the search. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    /** For advice. It gives up at the first fault. */
+    /** For advice, which must not delay a command. It gives up at the first request that fails or hangs. */
     public Optional<CheckResult<BackupLoss>> run() {
         return search(LossSearch::inTime, log::debug);
     }
@@ -53,7 +53,7 @@ public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url,
                 new S3Versions.Sender() {
                     @Override
                     public <T> T send(Retry.Attempt<T, IOException> request) throws IOException {
-                        return Retry.within(PATIENCE, PAUSE).call(() -> inTime(request), waitsFor);
+                        return Retry.within(PATIENCE, PAUSE).call(request, waitsFor);
                     }
                 },
                 operator);

@@ -183,7 +183,9 @@ final class AgedBucket implements AutoCloseable {
             query.put(pair[0], pair.length == 1 ? "" : URLDecoder.decode(pair[1], UTF_8));
         }
         Optional<Fault> failure = Optional.empty();
-        if (query.containsKey("versions") || query.containsKey("versionId")) {
+        if (isCopy(request)) {
+            failure = Optional.of(new Fault(503, "SlowDown"));
+        } else if (query.containsKey("versions") || query.containsKey("versionId")) {
             requestsForVersions.incrementAndGet();
             failure = fault.get();
         }
@@ -200,6 +202,12 @@ final class AgedBucket implements AutoCloseable {
         } else {
             refuse(request, new Fault(404, "NoSuchKey"));
         }
+    }
+
+    /** On a busy machine, the client sends copies of a request, with one attempt each. They must not change the count. */
+    private static boolean isCopy(HttpExchange request) {
+        return String.valueOf(request.getRequestHeaders().getFirst("amz-sdk-request"))
+                .endsWith("max=1");
     }
 
     private static void refuse(HttpExchange request, Fault fault) throws IOException {

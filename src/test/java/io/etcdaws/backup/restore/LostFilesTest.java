@@ -179,7 +179,7 @@ class LostFilesTest {
     private CheckResult<BackupLoss> search(AgedBucket bucket) {
         SnapshotStore store = storeOf(bucket);
         return new LossSearch(any -> store, Optional.empty(), Optional.of(Snapshots.of(store, "etcd")))
-                .run()
+                .runPatiently(line -> said += line)
                 .orElseThrow();
     }
 
@@ -223,8 +223,9 @@ class LostFilesTest {
         for (int age : List.of(days, 365)) {
             AgedBucket bucket = bucket(Duration.ofDays(age), 5, Duration.ofMinutes(minutesPerSnapshot), 10);
             bucket.deleteLastChanges(deleted, AFTERWARDS);
+            CheckResult<BackupLoss> result = search(bucket);
 
-            assertEquals(deleted == 0, search(bucket) instanceof CheckResult.Passed);
+            assertEquals(deleted > 0, BackupLoss.foundBy(result).isPresent(), result::toString);
             assertEquals(requests, bucket.requestsForVersions.get(), age + " days");
         }
     }
