@@ -1,6 +1,6 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.model.Schemes;
+import io.etcdaws.model.aws.Schemes;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.etcdaws.node.rules.certificates;
 
 import io.etcdaws.model.Passwords;
-import io.etcdaws.model.Schemes;
+import io.etcdaws.model.aws.Schemes;
 
 /** Where an authority or a client's credentials are stored, as the operator has typed it. */
 public record TlsSource(String text) {

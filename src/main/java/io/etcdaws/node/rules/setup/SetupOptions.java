@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.Schemes;
+import io.etcdaws.model.aws.Schemes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

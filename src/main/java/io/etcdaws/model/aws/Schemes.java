@@ -1,4 +1,4 @@
-package io.etcdaws.model;
+package io.etcdaws.model.aws;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
