@@ -164,6 +164,7 @@ public record HealthCollector(
                 metrics.values().stream()
                         .flatMapToLong(it -> it.quota().stream())
                         .min(),
+                metrics.values().stream().anyMatch(MemberMetrics::isQuotaOff),
                 connectionsIn(answers),
                 new BackupFacts(settings, stores, recording, triesToWrite).of(seen),
                 periodic);

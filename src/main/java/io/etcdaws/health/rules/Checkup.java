@@ -39,7 +39,8 @@ public final class Checkup {
      * @param certificates when each file expires
      * @param diskFree the free share of the disk with etcd's data
      * @param slowWrites the share of writes to it that took longer than a heartbeat; empty if etcd does not answer, and 0 if it has no such metric
-     * @param quota of the databases
+     * @param quota of the databases; empty if it is off, or if no member reports it
+     * @param isQuotaOff whether a member reports that it has no quota
      * @param connections the members that each member is connected to, as its own metrics say
      * @param periodic what is known about periodic mode on this node
      */
@@ -52,6 +53,7 @@ public final class Checkup {
             OptionalDouble diskFree,
             OptionalDouble slowWrites,
             OptionalLong quota,
+            boolean isQuotaOff,
             Map<MemberId, Set<MemberId>> connections,
             Stored stored,
             PeriodicState periodic) {

@@ -228,7 +228,15 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
         if (seen.etcdVersions().isEmpty()) {
             list.unknownWithoutEtcd(CheckName.DATABASE);
         }
-        list.end(CheckName.DATABASE, "it has " + largest / 1_000_000 + " MB");
+        String size = "it has " + largest / 1_000_000 + " MB";
+        // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
+        if (largest > 0 && facts.quota().isEmpty() && !facts.isQuotaOff()) {
+            list.add(Check.warning(
+                    CheckName.DATABASE,
+                    size + ", and may be nearly full: no member reports its quota",
+                    Fix.of("let this machine read /metrics of etcd, or run this on a member")));
+        }
+        list.end(CheckName.DATABASE, size);
     }
 
     private Fix toMakeRoom() {

@@ -87,7 +87,8 @@ class CheckupTest {
                 Map.of(certificate, expiry),
                 OptionalDouble.of(diskFree),
                 slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites),
-                OptionalLong.of(quota),
+                quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(),
+                quota < 0,
                 connections,
                 new Checkup.Stored(
                         Backups.after(
@@ -408,6 +409,20 @@ class CheckupTest {
         assertFails(scene(), "database: defragment it: etcd-aws defrag");
         quota = 110_000_000;
         assertFails(scene(), "database: see what fills it:");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000000000, true", "-1, true", "0, false"})
+    void theDatabaseIsOnlyOkIfItsQuotaIsKnownOrOff(long reported, boolean isOk) {
+        quota = reported;
+
+        Check database = checks(scene()).stream()
+                .filter(it -> it.name() == CheckName.DATABASE)
+                .findFirst()
+                .orElseThrow();
+
+        assertEquals(isOk, database.problem().isEmpty(), database::finding);
+        assertTrue(database.holds());
     }
 
     @Test

@@ -39,6 +39,7 @@ class StuckClusterTest {
                 OptionalDouble.of(diskFree),
                 OptionalDouble.of(0),
                 OptionalLong.empty(),
+                false,
                 Map.of(),
                 Checkup.Stored.unread(Backups.NOT_CONFIGURED, Optional.empty()),
                 periodic);

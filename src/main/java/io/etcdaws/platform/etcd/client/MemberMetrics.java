@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  */
 public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     private static final String STARTED = "process_start_time_seconds";
+    private static final String QUOTA = "etcd_server_quota_backend_bytes";
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
 
     private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
@@ -40,8 +41,13 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     /** How large the database may become, in bytes; empty if there is no limit, or none is reported. */
     public OptionalLong quota() {
-        double quota = values.getOrDefault("etcd_server_quota_backend_bytes", 0.0);
+        double quota = values.getOrDefault(QUOTA, 0.0);
         return quota > 0 ? OptionalLong.of((long) quota) : OptionalLong.empty();
+    }
+
+    /** Whether a negative value has switched the quota off. */
+    public boolean isQuotaOff() {
+        return values.getOrDefault(QUOTA, 0.0) < 0;
     }
 
     /** Empty if the member has not compacted since its start, or does not report it. */
