@@ -172,8 +172,6 @@ class ArchitectureTest {
     @Test
     void lastingFilesAreOnlyWrittenThroughPlatformFiles() {
         Set<String> ofScratchFiles = Set.of(
-                "Backup",
-                "ChangeFetch",
                 "Chooser",
                 "ClassArchive",
                 "DataFiles",

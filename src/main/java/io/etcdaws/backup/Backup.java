@@ -21,9 +21,9 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
+import io.etcdaws.platform.files.ScratchCopy;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -291,7 +291,7 @@ public final class Backup {
     /** Unpacks a snapshot into a new file, and checks it. */
     public Path fetch(Snapshot snapshot, Path file) throws IOException {
         try (InputStream data = snapshots.open(snapshot)) {
-            Files.copy(data, file);
+            ScratchCopy.write(data, file);
         }
         return file;
     }

@@ -18,6 +18,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -30,14 +31,14 @@ record StoppedDatabase(EtcdData data) {
             if (data.isInUse()) {
                 return OptionalLong.empty();
             }
-            OldDatabases old = new OldDatabases(data.files().directory());
-            Optional<Path> kept = old.list().stream()
-                    .findFirst()
-                    .filter(it -> old.clusterOf(it).equals(Optional.of(cluster)));
+            List<Path> old = new OldDatabases(data.files().directory()).list();
+            long kept = !old.isEmpty() && OldDatabases.clusterOf(old.get(0)).equals(Optional.of(cluster))
+                    ? readRevision(old.get(0))
+                    : 0;
             long present = data.inspect().directory().cluster().equals(Optional.of(cluster))
                     ? readRevision(data.files().database())
                     : 0;
-            return OptionalLong.of(Math.max(present, kept.isPresent() ? readRevision(kept.get()) : 0));
+            return OptionalLong.of(Math.max(present, kept));
         } catch (IOException e) {
             return OptionalLong.empty();
         }

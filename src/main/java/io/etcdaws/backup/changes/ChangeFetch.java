@@ -5,12 +5,13 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.files.ScratchCopy;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -88,14 +89,22 @@ final class ChangeFetch implements AutoCloseable {
     }
 
     private Path download(ChangeFile file) throws IOException {
-        if (Files.getFileStore(directory).getUsableSpace() < SPARE_BYTES) {
-            throw new IOException("the disk of " + directory + " is almost full");
+        if (freeBytes() < SPARE_BYTES) {
+            throw new MachineException("the disk of " + directory + " is almost full");
         }
         Path copy = directory.resolve(file.toString());
         try (InputStream content = files.open(file)) {
-            Files.copy(content, copy, StandardCopyOption.REPLACE_EXISTING);
+            ScratchCopy.write(content, copy);
         }
         return copy;
+    }
+
+    private long freeBytes() throws MachineException {
+        try {
+            return Files.getFileStore(directory).getUsableSpace();
+        } catch (IOException e) {
+            throw new MachineException("cannot read the free space of " + directory, e);
+        }
     }
 
     private void checkDownloads(int mayRemain) throws IOException {
@@ -114,22 +123,29 @@ final class ChangeFetch implements AutoCloseable {
         }
     }
 
-    private void check(Download download) throws IOException {
+    /** A failure of this machine ends the fetch, because it does not show how far the backup leads. */
+    private void check(Download download) throws MachineException {
         ChangeFile file = download.file();
-        Reach further = new Reach(reach.revision, reach.at, reach.hash);
+        Path copy;
         try {
-            Path copy = await(download.copy());
-            try (InputStream content = Files.newInputStream(copy)) {
-                ChangeReader.read(content, files.cluster(), file, further);
-            }
+            copy = await(download.copy());
+        } catch (MachineException e) {
+            throw e;
+        } catch (IOException e) {
+            stop = Optional.of(
+                    new FetchedChanges.Stop("cannot read " + files + file + ": " + FileErrors.reason(e), true));
+            return;
+        }
+        Reach further = new Reach(reach.revision, reach.at, reach.hash);
+        try (InputStream content = Files.newInputStream(copy)) {
+            ChangeReader.read(content, files.cluster(), file, further);
             copies.add(new FetchedChanges.Copy(file, copy));
             reach = further;
             stop = Optional.empty();
         } catch (ChangeReader.Unreadable e) {
             stop = Optional.of(new FetchedChanges.Stop(files.toString() + file + " " + e.getMessage(), true));
         } catch (IOException e) {
-            stop = Optional.of(
-                    new FetchedChanges.Stop("cannot read " + files + file + ": " + FileErrors.reason(e), true));
+            throw new MachineException("cannot read " + copy, e);
         }
     }
 

@@ -15,6 +15,7 @@ import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -68,6 +69,8 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             ScratchDirectory.deleteTree(data);
             ReplayDrill changes = new ReplayDrill(replay, new BackupInventory(backup), place, directory);
             return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
+        } catch (MachineException e) {
+            throw new Skipped(e.problem().text(), e.problem().fix());
         } finally {
             AtExit.cancelIfBegun();
         }

@@ -7,13 +7,20 @@ import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.ReplayProof;
+import io.etcdaws.backup.snapshot.Catalog;
+import io.etcdaws.backup.snapshot.Drill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.files.MachineException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -22,8 +29,12 @@ import java.util.stream.Collectors;
  * snapshot that was just saved has none after it.
  */
 record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path directory) {
-    /** Returns what was found, for people; empty if no changes were recorded. Fails if a file is damaged or missing, or the keys differ. */
-    Optional<String> around(Snapshot snapshot) throws IOException {
+    /**
+     * Returns what was found, for people; empty if no changes were recorded. Fails if a file is damaged or missing, or the keys differ.
+     *
+     * @throws Drill.Skipped if there are changes, but they cannot be replayed
+     */
+    Optional<String> around(Snapshot snapshot) throws IOException, Drill.Skipped {
         ClusterId cluster = snapshot.id().cluster();
         Candidate tested = BackupInventory.candidateOf(snapshot);
         Optional<Candidate> next =
@@ -49,7 +60,25 @@ record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path
                 return Optional.of(replay(stored.snapshotOf(previous.get()), before, notes));
             }
         }
+        if (after.hash().isEmpty()) {
+            requireNoUnreadBase(
+                    snapshot.id(), previous.map(it -> it.version().at()).orElse(Instant.MIN));
+        }
         return after.wereRecorded() ? Optional.of(replay(snapshot, after, notes)) : Optional.empty();
+    }
+
+    /** The changes that lead to the snapshot may begin at one whose description cannot be read. */
+    private void requireNoUnreadBase(SnapshotId id, Instant lastRead) throws IOException, Drill.Skipped {
+        for (Catalog.Unreadable other : stored.backup().catalog().unreadable()) {
+            if (other.id().cluster().equals(id.cluster())
+                    && other.id().at().isAfter(lastRead)
+                    && other.id().at().isBefore(id.at())
+                    && stored.backup().changesOf(id.cluster()).exist()) {
+                throw new Drill.Skipped(
+                        "the changes before snapshot " + id + " were not replayed, because etcd-aws " + other,
+                        Fix.of(Wording.of(Rerun.after("correct that, and "))));
+            }
+        }
     }
 
     private FetchedChanges fetch(Candidate base, Optional<Candidate> next) throws IOException {
@@ -65,7 +94,8 @@ record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path
 
     private String replay(Snapshot base, FetchedChanges changes, String notes) throws IOException {
         if (!place.hasRoomFor(base.size() + 2 * changes.bytes())) {
-            return "The recorded changes were read, but " + place.directory() + " has no room to replay them" + notes;
+            throw new MachineException(
+                    "the recorded changes were read, but " + place.directory() + " has no room to replay them" + notes);
         }
         Path file = stored.backup().fetch(base, directory.resolve("base.db"));
         Replay.Result result = replay.onto(file, changes, directory.resolve("replay"));

@@ -19,6 +19,8 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,6 +185,13 @@ final class Chooser {
                             backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory));
             changes.put(snapshot.name(), continued.changes());
             add(List.of(continued.finding()));
+        } catch (MachineException e) {
+            if (!(intent instanceof Intent.Latest)) {
+                throw e;
+            }
+            noteUnexamined("cannot fetch the recorded changes", e);
+            // Other data may fit without them.
+            ScratchDirectory.deleteTree(workspace.file("changes"));
         } catch (IOException e) {
             noteUnexamined("cannot list the recorded changes", e);
         }

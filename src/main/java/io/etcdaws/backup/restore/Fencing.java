@@ -22,6 +22,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,7 +47,7 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
 
     /** Returns when the restored cluster may start. The old data of this node must be set aside. */
     void await(RestoreRecord record, Claim first) throws CommandFailed, IOException {
-        Optional<DataVersion> old = data.old(record, first, tool);
+        Optional<DataVersion> old = readOld(record, first);
         Supplier<Duration> waited = ports().machine().stopwatch();
         Claim claim = first;
         Optional<Answers> earlier = Optional.empty();
@@ -81,6 +82,28 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
                             "a node can still start the old cluster. Gave up waiting for " + open,
                             Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD)
                                     .then(Wording.of(Rerun.THEN))));
+        }
+    }
+
+    private Optional<DataVersion> readOld(RestoreRecord record, Claim claim) throws CommandFailed {
+        try {
+            return data.old(record, claim, tool);
+        } catch (IOException e) {
+            String why = "cannot tell whether the old data of this node has later writes than the plan showed: "
+                    + FileErrors.describe(e);
+            Terms terms = new Terms(course.call(), false, record.wentBackFor(course.call()));
+            if (!terms.giveUpUnreadData()) {
+                throw new CommandFailed(
+                        ExitCode.PEERS_FILE,
+                        Problem.of(why)
+                                .and("The group waits for this restore")
+                                .then(Fix.of(Wording.of(Rerun.after("correct that, and ")))
+                                        .then(
+                                                "or finish the restore without that check",
+                                                terms.again().acceptingLoss(true))));
+            }
+            ports().operator().warn("Going on, although etcd-aws " + why);
+            return Optional.empty();
         }
     }
 

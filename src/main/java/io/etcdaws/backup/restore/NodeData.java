@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
@@ -8,9 +9,11 @@ import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.snapshot.DifferenceMark;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.MemberWithData;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
@@ -21,6 +24,7 @@ import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.DifferenceNote;
 import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.OldDatabases;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -164,19 +168,23 @@ final class NodeData {
                     own.kind() == Kind.RUNNING_MEMBER
                             ? streamed(own)
                             : Source.of(own, () -> Files.newInputStream(present)));
-        } else if (Files.isRegularFile(present)) {
+        } else if (!Files.notExists(present)) {
             addDatabase(present, seen.dataDirectory().cluster());
         }
         for (Path old : data.oldDatabases()) {
-            if (addDatabase(old, data.clusterOf(old))) {
+            if (addDatabase(old, Optional.empty())) {
                 return;
             }
         }
     }
 
     private void addVerdict(Candidate candidate, Path database) {
-        if (DifferenceNote.ofDatabase(database).exists()) {
+        CheckResult<Path> note = DifferenceNote.ofDatabase(database).check();
+        if (note instanceof CheckResult.Failed) {
             problems.add(new Finding.Differs(candidate.name()));
+        } else if (note instanceof CheckResult.CouldNotRun<Path> unread) {
+            problems.add(new Finding.Unexamined("cannot tell whether " + candidate + " was found to differ ("
+                    + unread.cause().text() + ")"));
         }
     }
 
@@ -192,29 +200,59 @@ final class NodeData {
         return verdicts;
     }
 
-    /** Returns whether it can be used. */
-    private boolean addDatabase(Path database, Optional<ClusterId> cluster) {
+    /** Returns whether it can be used. Unless its cluster was observed, the log beside it must tell that. */
+    private boolean addDatabase(Path database, Optional<ClusterId> observed) {
+        try {
+            return addOfCluster(database, observed.isPresent() ? observed : OldDatabases.clusterOf(database));
+        } catch (IOException e) {
+            addUnexamined(database, FileErrors.describe(e));
+            return false;
+        }
+    }
+
+    private boolean addOfCluster(Path database, Optional<ClusterId> cluster) {
         try {
             long revision = revisionOf(database);
-            DataVersion version = new DataVersion(
-                    cluster, revision, Files.getLastModifiedTime(database).toInstant());
             // An etcd that has never served leaves a database without a revision.
             if (revision > 0) {
-                String path = database.toString();
-                Candidate candidate = database.equals(data.presentDatabase())
-                        ? Candidate.ownDatabase(path, version)
-                        : new Candidate(
-                                path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
-                addVerdict(candidate, database);
-                sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
+                addCandidate(database, cluster, revision);
             }
             return revision > 0;
         } catch (DamagedSnapshot e) {
             problems.add(new Finding.Skipped("Skipping a database, because " + e.getMessage()));
         } catch (IOException e) {
-            problems.add(new Finding.Unexamined("cannot examine " + database + " (" + FileErrors.describe(e) + ")"));
+            addUnchecked(database, cluster, FileErrors.describe(e));
         }
         return false;
+    }
+
+    /** Its revision can be read without the tool, and shows whether other data loses anything. */
+    private void addUnchecked(Path database, Optional<ClusterId> cluster, String why) {
+        try {
+            Candidate candidate = addCandidate(database, cluster, Replay.revisionOf(database));
+            problems.add(new Finding.Flaw(
+                    candidate.name(),
+                    Finding.Flaw.Kind.UNCHECKED,
+                    Problem.of("etcd-aws cannot check " + candidate + ": " + why)));
+        } catch (IOException e) {
+            addUnexamined(database, why);
+        }
+    }
+
+    private void addUnexamined(Path database, String why) {
+        problems.add(new Finding.Unexamined("cannot examine " + database + " (" + why + ")"));
+    }
+
+    private Candidate addCandidate(Path database, Optional<ClusterId> cluster, long revision) throws IOException {
+        DataVersion version = new DataVersion(
+                cluster, revision, Files.getLastModifiedTime(database).toInstant());
+        String path = database.toString();
+        Candidate candidate = database.equals(data.presentDatabase())
+                ? Candidate.ownDatabase(path, version)
+                : new Candidate(path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
+        addVerdict(candidate, database);
+        sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
+        return candidate;
     }
 
     /** etcd may start at any moment and lock its database, and the tool would then wait forever. */

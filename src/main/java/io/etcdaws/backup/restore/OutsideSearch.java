@@ -7,12 +7,18 @@ import io.etcdaws.backup.rules.restore.Inventory;
 import io.etcdaws.backup.rules.restore.OutsideMembers;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +62,10 @@ record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory)
 
     private List<OutsideMembers> listsOf(ClusterId cluster, List<Candidate> listing, Observation seen)
             throws CommandFailed {
-        List<List<Candidate.KnownMember>> lists =
-                listing.stream().map(this::membersIn).toList();
+        List<List<Candidate.KnownMember>> lists = new ArrayList<>();
+        for (Candidate one : listing) {
+            lists.add(membersIn(one));
+        }
         List<Candidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
         Map<Address, PeerState> answers = ports.peers()
                 .probe(all.stream()
@@ -76,14 +84,19 @@ record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory)
         return outside;
     }
 
-    private List<Candidate.KnownMember> membersIn(Candidate listing) {
+    private List<Candidate.KnownMember> membersIn(Candidate listing) throws CommandFailed {
         if (!listing.name().equals(data.presentDatabase().toString())) {
             return listing.members();
         }
         try (DatabaseFile file = new DatabaseFile(data.presentDatabase())) {
             return file.members().stream().map(Candidate.KnownMember::of).toList();
-        } catch (IOException e) {
+        } catch (DamagedSnapshot e) {
             return List.of(); // etcd has started and writes the file, so the next observation has its list.
+        } catch (IOException e) {
+            throw new CommandFailed(
+                    ExitCode.PEERS_FILE,
+                    Wording.unchanged("cannot read the members of the old cluster: " + FileErrors.describe(e)),
+                    Fix.of(Wording.of(Rerun.after("correct that, and "))));
         }
     }
 }

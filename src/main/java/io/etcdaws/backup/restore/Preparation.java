@@ -22,6 +22,7 @@ import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -180,6 +181,8 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         } catch (Drill.Skipped e) {
             ScratchDirectory.deleteTree(workspace.file("trial"));
             return "It is not proven that etcd serves this data, because " + e.getMessage();
+        } catch (MachineException e) {
+            throw e;
         } catch (IOException e) {
             String from = source.description()
                     .map(it -> "It is from etcd " + it.etcdVersion() + ". ")

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.course.Claim;
 import io.etcdaws.backup.rules.course.Course;
@@ -17,6 +18,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.OldDatabases;
 import io.etcdaws.platform.datadir.ReplaceableData;
@@ -186,11 +188,10 @@ final class RestoredData {
     }
 
     private Optional<ClusterId> clusterIn(Path dataDirectory) {
-        return clusterOf(databaseIn(dataDirectory));
-    }
-
-    Optional<ClusterId> clusterOf(Path database) {
-        return new OldDatabases(directory).clusterOf(database);
+        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.of(dataDirectory.resolve("member/wal")))
+                .inspect()
+                .directory()
+                .cluster();
     }
 
     /** Where a snapshot of the replaced cluster is kept if there is no other place. */
@@ -237,24 +238,36 @@ final class RestoredData {
 
     /** The old data of this node, if a limit applies to it. Without its name in the record, it is the last data that was set aside. */
     Optional<DataVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
-        Path database = Stream.concat(kept(record).map(it -> it.resolve(DATABASE)).stream(), oldDatabases().stream())
-                .filter(Files::exists)
+        Optional<Path> own = record.kept().map(it -> directory.resolve(it).resolve(DATABASE));
+        Path database = Stream.concat(own.stream(), oldDatabases().stream())
+                .filter(it -> !Files.notExists(it))
                 .findFirst()
                 .orElse(null);
-        if (database == null) {
+        if (database == null || Course.limits(record, claim).findAny().isEmpty()) {
             return Optional.empty();
         }
-        Optional<ClusterId> cluster = clusterOf(database);
+        Optional<ClusterId> cluster = OldDatabases.clusterOf(database);
         if (Course.limits(record, claim).noneMatch(it -> cluster.equals(Optional.of(it.cluster())))) {
             return Optional.empty();
         }
         try {
             return Optional.of(new DataVersion(
                     cluster,
-                    tool.revision(database.toString(), database),
+                    revisionOf(database, tool),
                     Files.getLastModifiedTime(database).toInstant()));
         } catch (DamagedSnapshot e) {
             return Optional.empty(); // The plan has skipped it.
+        }
+    }
+
+    /** The group waits for this restore, so a tool that fails must neither end it nor hide a later write. */
+    private static long revisionOf(Path database, EtcdTool tool) throws IOException {
+        try {
+            return tool.revision(database.toString(), database);
+        } catch (DamagedSnapshot e) {
+            throw e;
+        } catch (IOException e) {
+            return Replay.revisionOf(database);
         }
     }
 

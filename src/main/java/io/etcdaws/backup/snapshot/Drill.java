@@ -26,7 +26,7 @@ public interface Drill {
         }
 
         /** The message is only the reason, because a condition has a fix of its own. */
-        Skipped(String reason, Fix fix) {
+        public Skipped(String reason, Fix fix) {
             super(reason);
             this.fix = fix;
         }

@@ -139,10 +139,17 @@ public final class DirectoryStore implements SnapshotStore {
     @Override
     public List<String> directories(String parent) throws IOException {
         try (Stream<Path> children = Files.list(root.resolve(parent))) {
-            return children.filter(it -> Files.isDirectory(it) && (!parent.isEmpty() || Files.isReadable(it)))
-                    .map(it -> String.valueOf(it.getFileName()))
-                    .sorted()
-                    .toList();
+            List<String> names = new ArrayList<>();
+            for (Path child : children.sorted().toList()) {
+                if (parent.isEmpty()
+                        ? Files.isDirectory(child) && Files.isReadable(child)
+                        : attributesOf(child)
+                                .filter(BasicFileAttributes::isDirectory)
+                                .isPresent()) {
+                    names.add(String.valueOf(child.getFileName()));
+                }
+            }
+            return names;
         } catch (NoSuchFileException | NotDirectoryException e) {
             return List.of();
         } catch (FileSystemException e) {
@@ -151,8 +158,24 @@ public final class DirectoryStore implements SnapshotStore {
     }
 
     @Override
-    public boolean has(String name) {
-        return Files.isRegularFile(root.resolve(name));
+    public boolean has(String name) throws IOException {
+        return attributesOf(root.resolve(name))
+                .filter(BasicFileAttributes::isRegularFile)
+                .isPresent();
+    }
+
+    /** Empty if there is no such file. {@code Files.exists} gives the same answer if the disk fails. */
+    private Optional<BasicFileAttributes> attributesOf(Path file) throws IOException {
+        try {
+            return Optional.of(Files.readAttributes(file, BasicFileAttributes.class));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (FileSystemException e) {
+            if (Files.isRegularFile(file.resolveSibling(""))) {
+                return Optional.empty();
+            }
+            throw explain("read", e);
+        }
     }
 
     @Override

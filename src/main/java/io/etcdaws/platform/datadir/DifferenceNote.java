@@ -1,12 +1,16 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.Links;
 import io.etcdaws.platform.files.SharedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
 /** Says that a member's data differs from that of a majority. It is in the member's directory, so it stays with data that is set aside. */
@@ -17,7 +21,19 @@ public record DifferenceNote(Path member) {
 
     /** Its content is only for people, so no damage clears the data. */
     public boolean exists() {
-        return Files.exists(path(), LinkOption.NOFOLLOW_LINKS);
+        return check() instanceof CheckResult.Failed;
+    }
+
+    /** Fails with the path of the note if there is one. */
+    public CheckResult<Path> check() {
+        try {
+            Files.readAttributes(path(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return new CheckResult.Failed<>(path());
+        } catch (NoSuchFileException e) {
+            return new CheckResult.Passed<>();
+        } catch (IOException e) {
+            return new CheckResult.CouldNotRun<>(FileErrors.problem(e));
+        }
     }
 
     void write(List<String> evidence) throws IOException {

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 public record EtcdTool(Path program, Runner runner) {
     public static final String HOW_TO_GET =
             "Put etcd and its tools from https://github.com/etcd-io/etcd/releases on the PATH, in the version of the cluster";
+
+    /** The tool's own verdict about the pages of a database. */
+    private static final String FINDS_DAMAGE = "integrity check failed";
 
     /** Runs a command line to its end. */
     public interface Runner {
@@ -94,13 +98,22 @@ public record EtcdTool(Path program, Runner runner) {
                 .findFirst();
     }
 
-    /** The revision of a database that no etcd uses. Also checks its structure. */
+    /**
+     * The revision of a database that no etcd uses. Also checks its structure.
+     *
+     * @throws DamagedSnapshot only with evidence from the database. After any other failure, the check could not run
+     */
     public long revision(String name, Path database) throws IOException {
         String said;
         try {
             said = run(List.of("snapshot", "status", database.toString(), "--write-out=json"));
-        } catch (Failed e) {
-            throw new DamagedSnapshot(name, "its database does not pass the check (" + e.reason + ")");
+        } catch (Failed | MachineException e) {
+            // The tool crashes on most damage, but it can also crash on a good database.
+            String reason = e instanceof Failed failed ? failed.reason : String.valueOf(e.getMessage());
+            if (reason.contains(FINDS_DAMAGE) || hasInvalidPage(database)) {
+                throw new DamagedSnapshot(name, "its database does not pass the check (" + reason + ")");
+            }
+            throw e;
         }
         long lastChange = JsonParser.parseString(said.substring(said.lastIndexOf("{\"hash\"")))
                 .getAsJsonObject()
@@ -109,6 +122,15 @@ public record EtcdTool(Path program, Runner runner) {
         // The tool does not count a last change that a compaction has removed.
         try (DatabaseFile file = new DatabaseFile(database)) {
             return Math.max(lastChange, file.compacted());
+        }
+    }
+
+    private static boolean hasInvalidPage(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            file.bytesInUse("key", (key, value) -> true);
+            return false;
+        } catch (DamagedSnapshot e) {
+            return true;
         }
     }
 
@@ -173,7 +195,10 @@ public record EtcdTool(Path program, Runner runner) {
         if (ended.exitCode() == 0) {
             return said;
         }
-        throw new Failed(program, ToolOutput.reason(said));
+        String reason = ToolOutput.reason(ended.exitCode(), said);
+        throw ToolOutput.blamesMachine(reason)
+                ? new MachineException(program + " failed: " + reason)
+                : new Failed(program, reason);
     }
 
     /** A program of etcd's release. It must not read the settings of the member on this node. */

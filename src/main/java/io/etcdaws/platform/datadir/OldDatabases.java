@@ -1,5 +1,6 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.etcd.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
 /** The databases that were set aside in a data directory. */
 public record OldDatabases(Path directory) {
 
-    /** The latest first. */
+    /** The latest first. It includes those that cannot be read. */
     public List<Path> list() throws IOException {
         if (Files.notExists(directory)) {
             return List.of();
@@ -21,17 +22,14 @@ public record OldDatabases(Path directory) {
             return children.filter(child -> child.getFileName().toString().startsWith("member.old-"))
                     .sorted(Comparator.reverseOrder())
                     .map(child -> child.resolve("snap/db"))
-                    .filter(Files::isRegularFile)
+                    .filter(database -> !Files.notExists(database))
                     .toList();
         }
     }
 
-    /** The cluster that a member's database belongs to, as the write-ahead log beside it says. */
-    public Optional<ClusterId> clusterOf(Path database) {
-        Path log = database.resolveSibling("../wal").normalize();
-        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.of(log))
-                .inspect()
-                .directory()
-                .cluster();
+    /** The cluster that a member's database belongs to, as the write-ahead log beside it says. Fails if that log cannot be read. */
+    public static Optional<ClusterId> clusterOf(Path database) throws IOException {
+        return WriteAheadLog.readIdentity(database.resolveSibling("../wal").normalize())
+                .map(DataDirectory.Identity::cluster);
     }
 }

@@ -3,6 +3,7 @@ package io.etcdaws.platform.datadir;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Retry;
@@ -24,7 +25,6 @@ public final class ScratchProcess implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private static final Duration TIME_TO_COMPACT = Duration.ofMinutes(30);
-    private static final int KILLED = 128 + 9;
 
     /** Another process may take a free port before etcd listens on it. */
     private static final int ATTEMPTS = 3;
@@ -166,7 +166,10 @@ public final class ScratchProcess implements AutoCloseable {
 
     private void failOrStartAgain(String failure) throws IOException {
         if (!startAgainIfPortWasTaken()) {
-            throw new IOException(failure + ": " + reason());
+            String reason = reason();
+            throw ToolOutput.blamesMachine(reason)
+                    ? new MachineException(failure + ": " + reason)
+                    : new IOException(failure + ": " + reason);
         }
     }
 
@@ -183,9 +186,10 @@ public final class ScratchProcess implements AutoCloseable {
     }
 
     private String reason() throws IOException {
-        return !runs() && started.etcd().process().exitValue() == KILLED
-                ? "it was killed, probably for lack of memory"
-                : ToolOutput.reason(new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
+        String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        return runs()
+                ? ToolOutput.reason(output)
+                : ToolOutput.reason(started.etcd().process().exitValue(), output);
     }
 
     /** Whether this etcd says that it serves on its endpoint. Until then, an answer there may come from another process. */

@@ -8,9 +8,21 @@ final class ToolOutput {
     private static final Pattern LOGGED =
             Pattern.compile("\"level\":\"(?:panic|fatal)\".*?\"msg\":\"([^\"]*)\"(?:.*?\"error\":\"([^\"]*)\")?");
     private static final Pattern PRINTED = Pattern.compile("(?m)^(?:panic|Error|fatal error): (.*)");
+    private static final Pattern OF_MACHINE =
+            Pattern.compile("(lack of|out of|cannot allocate) memory|no space left on device");
     private static final int LONGEST = 300;
+    private static final int KILLED = 128 + 9;
 
     private ToolOutput() {}
+
+    /** Whether a reason names the disk or the memory of this machine. */
+    static boolean blamesMachine(String reason) {
+        return OF_MACHINE.matcher(reason).find();
+    }
+
+    static String reason(int exitCode, String output) {
+        return exitCode == KILLED ? "it was killed, probably for lack of memory" : reason(output);
+    }
 
     static String reason(String output) {
         Matcher logged = LOGGED.matcher(output);

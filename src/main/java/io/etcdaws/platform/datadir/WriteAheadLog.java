@@ -39,14 +39,34 @@ record WriteAheadLog(List<Path> files) {
 
     /** The directory may be missing. */
     static WriteAheadLog in(Path directory) throws IOException {
+        return new WriteAheadLog(Files.isDirectory(directory) ? list(directory) : List.of());
+    }
+
+    /** The newest first. */
+    private static List<Path> list(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.wal")) {
-                found.forEach(files::add);
-            }
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.wal")) {
+            found.forEach(files::add);
         }
         files.sort(Comparator.<Path>naturalOrder().reversed());
-        return new WriteAheadLog(files);
+        return files;
+    }
+
+    /** Empty only if the log is missing or damaged. Fails if it cannot be read. */
+    static Optional<Identity> readIdentity(Path directory) throws IOException {
+        for (Path file : Files.notExists(directory) ? List.<Path>of() : list(directory)) {
+            Optional<Identity> found = identity(headOf(file));
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static byte[] headOf(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(HEAD);
+        }
     }
 
     boolean isEmpty() {
@@ -72,8 +92,8 @@ record WriteAheadLog(List<Path> files) {
     }
 
     private static Optional<Identity> identity(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return identity(in.readNBytes(HEAD));
+        try {
+            return identity(headOf(file));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -153,7 +153,7 @@ class PowerFailureTest {
         assertEquals(
                 Math.max(35, command.revision),
                 DatabaseImage.of(Files.readAllBytes(old)).keys().revision());
-        assertEquals(Optional.of(Samples.CLUSTER), new OldDatabases(node.directory).clusterOf(old));
+        assertEquals(Optional.of(Samples.CLUSTER), OldDatabases.clusterOf(old));
     }
 
     /** Runs to its end, and notes what a failure would leave at each moment. */

@@ -13,9 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdToolTest {
     @Test
@@ -31,6 +34,28 @@ class EtcdToolTest {
                         + " and was killed. Check the disk and the memory of this node, or use another node",
                 failure.getMessage());
         etcdutl.awaitEnd();
+    }
+
+    /** The outputs are those of etcdutl, or of the Go runtime. */
+    @ParameterizedTest
+    @CsvSource({
+        "137, '', false, false",
+        "2, fatal error: runtime: out of memory, false, false",
+        "2, fatal error: fault, false, false",
+        "2, fatal error: fault, true, true",
+        "137, '', true, true",
+        "1, Error: snapshot file integrity check failed. 1 errors found., false, true"
+    })
+    void onlyEvidenceFromTheDatabaseProvesDamage(
+            int exitCode, String output, boolean isCutOff, boolean damaged, @TempDir Path directory)
+            throws IOException {
+        byte[] whole = new DatabaseImage(Keys.EMPTY.write(Map.of("a", "1")), 0).toBytes();
+        Path database = Files.write(directory.resolve("db"), isCutOff ? Arrays.copyOf(whole, 1024) : whole);
+        EtcdTool tool = new EtcdTool(Path.of("etcdutl"), command -> new ChildProcess.Ended(exitCode, output, ""));
+
+        IOException failure = assertThrows(IOException.class, () -> tool.revision("it", database));
+
+        assertEquals(damaged, failure instanceof DamagedSnapshot, failure::toString);
     }
 
     @Test

@@ -62,6 +62,8 @@ public sealed interface Finding
             MISSING,
             /** Other data with the same revision can stand in. */
             DAMAGED,
+            /** The check of a database on this node could not run. Only its revision is known. */
+            UNCHECKED,
             /** The cause may be this machine or the store, so no other data is tried. */
             FAILED
         }

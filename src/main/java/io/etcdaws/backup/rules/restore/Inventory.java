@@ -117,6 +117,13 @@ public final class Inventory {
         return byKind.containsKey(Finding.StoreFault.class);
     }
 
+    /** Whether the store or this machine has failed, so that a later command may find better data. */
+    boolean hasFault() {
+        return hasStoreFault()
+                || byKind.containsKey(Finding.Unexamined.class)
+                || flaws.values().stream().anyMatch(it -> it.kind() == Finding.Flaw.Kind.UNCHECKED);
+    }
+
     public long highestRevision() {
         return candidates().mapToLong(it -> it.version().revision()).max().orElse(0);
     }

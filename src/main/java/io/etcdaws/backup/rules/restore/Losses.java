@@ -75,7 +75,11 @@ final class Losses {
         Map<Finding.Flaw, Loss> losses = new LinkedHashMap<>();
         for (Candidate other : flawed) {
             Finding.Flaw flaw = inventory.flawOf(other).orElseThrow();
-            if (flaw.kind() == Finding.Flaw.Kind.FAILED || ranking.isNewer(other, data)) {
+            if (flaw.kind() == Finding.Flaw.Kind.UNCHECKED) {
+                if (intent instanceof Intent.Latest && ranking.isNewer(other, data)) {
+                    losses.putIfAbsent(flaw, lossOf(flaw));
+                }
+            } else if (flaw.kind() == Finding.Flaw.Kind.FAILED || ranking.isNewer(other, data)) {
                 losses.putIfAbsent(flaw, lossOf(flaw));
             } else if (base.isBase()
                     && other.version().at().isAfter(base.version().at())) {
@@ -89,6 +93,9 @@ final class Losses {
     }
 
     Loss lossOf(Finding.Flaw flaw) {
+        if (flaw.kind() == Finding.Flaw.Kind.UNCHECKED) {
+            return new Loss(Need.ACCEPTED_LOSS, flaw.why().text(), TRY_AGAIN);
+        }
         boolean mayArrive = flaw.kind() == Finding.Flaw.Kind.MISSING && isElsewhere();
         return new Loss(
                 mayArrive ? Need.ACCEPTED_LOSS : Need.USABLE_DATA,
@@ -148,7 +155,10 @@ final class Losses {
         return Stream.concat(
                 inventory
                         .all(Finding.Unexamined.class)
-                        .map(it -> new Loss(need, "newer data may exist, because etcd-aws " + it.why())),
+                        .map(it -> new Loss(
+                                need,
+                                "newer data may exist, because etcd-aws " + it.why(),
+                                need == Need.NOTHING ? Fix.NONE : TRY_AGAIN)),
                 inventory.all(Finding.Skipped.class).map(it -> Loss.note(it.why())));
     }
 

@@ -77,13 +77,13 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
     }
 
     /**
-     * Whether an accepted loss gives this data now, and other data may be better later: the store may work again, or the node may lose writes.
+     * Whether an accepted loss gives this data now, and other data may be better later: a fault may pass, or the node may lose writes.
      * With {@code --replace}, the command could go back in time.
      */
     private boolean isBestThatCanBeRead(Candidate data) {
         if (!(ranking.intent() instanceof Intent.Latest)
                 || (again().isLatest() && again().replace())
-                || !(ranking.inventory().hasStoreFault() || data.isOnNode())) {
+                || !(ranking.inventory().hasFault() || data.isOnNode())) {
             return false;
         }
         Terms accepting = Terms.unattended(again().acceptingLoss(true));

@@ -53,6 +53,11 @@ public record Terms(RestoreCall call, boolean asks, boolean goesBack) {
         return call.replace();
     }
 
+    /** Whether a restore goes on although the old data of this node cannot be read. */
+    public boolean giveUpUnreadData() {
+        return call.acceptsLoss() || wantOlderData();
+    }
+
     /** Whether other data than the group's latest is asked for. */
     public boolean wantOlderData() {
         return !call.isLatest() || !call.until().isLatest() || goesBack;
