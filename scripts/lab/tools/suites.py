@@ -107,6 +107,7 @@ ALL = [
     java("compare", "membership backup", "CompareIT ConfirmedSnapshotIT EtcdCalibrationIT"),
     java("periodic", "membership", "PeriodicIT LifecycleIT LaunchHookIT JoinIT"),
     java("hand-work", "membership", "HandWorkIT HandMadeMembersIT LocalPeerUrlIT OverruledTagIT EtcdsOwnOptionsIT"),
+    java("set-ups", "membership backup health", "IpFamilyIT SharedLocationIT ManyLeasesIT", needs_root=True),
     java("faults", "membership", "BadDiskIT FailureIT FaultIT HandOverIT", needs_root=True),
     java("restore", "backup", "RestoreIT RestoredQuotaIT StopFirstIT ReleasedBackupIT IncompleteBackupIT"),
     java("restore-bad-day", "backup", "BadDayRestoreIT"),

@@ -16,6 +16,7 @@ import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
@@ -73,7 +74,7 @@ public record BackupFacts(
             throws IOException, CredentialsException {
         Snapshots snapshots = Snapshots.of(store, seen);
         Instant now = triesToWrite ? snapshots.now() : Instant.now();
-        Optional<ClusterId> serving = seen.clusters().view().map(ClusterView::id);
+        Optional<ClusterId> serving = SeenCluster.toBackUp(seen).map(it -> it.view().id());
         Optional<SnapshotPoint> newest = snapshots.newest(
                 snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
         return new Stored(

@@ -237,7 +237,7 @@ final class FailingNode extends NodeWithKeys implements RestoreAccess {
 
     @Override
     public Restore.Target target() {
-        return new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false));
+        return new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
     }
 
     @Override
