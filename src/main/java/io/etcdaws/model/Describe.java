@@ -105,10 +105,18 @@ public final class Describe {
                 .filter(peer -> !described.contains(peer.getKey()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(peer -> lines.add(
-                        peer.getKey() + " (not in the group) " + peer.getValue().describe()));
+                        peer.getKey() + " (" + whose(peer.getKey(), observation.group()) + ") " + peer.getValue().describe()));
         lines.add(ownData(observation.dataDirectory())
                 + (observation.peersFilePresent() ? " and a peers file" : " and no peers file yet"));
         return lines;
+    }
+
+    private static String whose(Address address, Group group) {
+        return group.instances().stream()
+                .filter(instance -> instance.isAt(address))
+                .map(instance -> "another address of " + instance.id())
+                .findFirst()
+                .orElse("not in the group");
     }
 
     public static String ownData(DataDirectory directory) {

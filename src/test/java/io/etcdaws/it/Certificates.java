@@ -22,11 +22,11 @@ public record Certificates(Path directory) {
                 cd %s
                 echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=%s \
                     subjectAltName=DNS:localhost,$(seq -s , -f IP:%s%%g 254),$(seq -s , -f IP:%s%%g 20) | xargs -n 1 >node.ext
-                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab -keyout ca.key -out ca.pem
+                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=lab -keyout ca.key -out ca.pem
                 # The old form of an EC key, "BEGIN EC PRIVATE KEY", which many etcd set-ups have.
                 openssl ecparam -name prime256v1 -genkey -noout -out node.key
                 openssl req -new -key node.key -subj %s -out node.csr
-                openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 -extfile node.ext -out node.pem
+                openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 365 -extfile node.ext -out node.pem
                 """.formatted(
                         directory,
                         usages,

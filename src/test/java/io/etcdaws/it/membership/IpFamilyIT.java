@@ -26,19 +26,7 @@ class IpFamilyIT extends WholeProgramTest {
     @Test
     void aMemberKeepsItsIpv6AddressAndANewNodeNamesTheSetting() throws IOException {
         LabGroup group = groupOf(1).withIpv6(SubnetType.DUAL_STACK).serving();
-        keepsItsAddressAndNamesTheSetting(group, "auto", "ipv6");
-    }
-
-    @Test
-    void aMemberKeepsItsIpv4AddressAndANewNodeNamesTheSetting() throws IOException {
-        LabGroup group = groupOf(1).serving();
-        group.cloud().setSubnet(SubnetType.DUAL_STACK);
-        keepsItsAddressAndNamesTheSetting(group, "ipv6", "ipv4");
-    }
-
-    private static void keepsItsAddressAndNamesTheSetting(LabGroup group, String wrong, String right)
-            throws IOException {
-        LabNode member = group.node(0).knowingItsData().with(SETTING, wrong);
+        LabNode member = group.node(0).knowingItsData();
         member.etcdctl("put", "key", "old").succeeded();
         member.killEtcd();
         Files.delete(member.peersFile());
@@ -47,6 +35,20 @@ class IpFamilyIT extends WholeProgramTest {
 
         assertEquals(List.of(Address.parse(member.etcdAddress())), ownHostsOf(member));
         LabGroup.awaitHealthy(List.of(member));
+        assertANewNodeNamesTheSetting(group, "auto", "ipv6");
+    }
+
+    /** The IPv4 addresses of this lab are loopback addresses, which no member keeps. So only unit tests show that part. */
+    @Test
+    void aNewNodeWithIpv6NamesTheSettingInAClusterWithIpv4() {
+        LabGroup group = groupOf(1).serving();
+        group.cloud().setSubnet(SubnetType.DUAL_STACK);
+        group.node(0).etcdctl("put", "key", "old").succeeded();
+        assertANewNodeNamesTheSetting(group, "ipv6", "ipv4");
+    }
+
+    private static void assertANewNodeNamesTheSetting(LabGroup group, String wrong, String right) {
+        LabNode member = group.node(0).knowingItsData().with(SETTING, wrong);
         String advice = "setup --again --set " + SETTING + "=" + right;
         Result doctor = member.run("doctor");
         assertTrue(doctor.exitCode() == 10 && doctor.stdout().contains(advice), doctor::toString);
@@ -57,7 +59,9 @@ class IpFamilyIT extends WholeProgramTest {
         group.cloud().setSubnet(right.equals("ipv6") ? subnet : SubnetType.IPV4_ONLY);
         LabNode second = group.launch().knowingItsData().with(SETTING, wrong);
         group.cloud().setSubnet(subnet);
-        assertEnds(6, advice, second.run("--once", "--timeout", "20s"));
+        Result waiting = second.run("--once", "--timeout", "15s");
+        assertEnds(7, advice, waiting);
+        assertEnds(7, "(another address of " + member.id() + ") serves", waiting);
         assertFalse(Files.exists(second.peersFile()));
         assertEquals(Set.of(member.peerUrl()), LabGroup.members(member).keySet());
 

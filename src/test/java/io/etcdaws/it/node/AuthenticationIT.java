@@ -73,7 +73,7 @@ class AuthenticationIT extends WholeProgramTest {
         procedure.run(node, "user add");
         procedure.run(node, "auth enable");
         String snapshot = json(node.run("snapshot", "save", "--output", "json").succeeded())
-                .get("id")
+                .getAsJsonObject("snapshot").get("id")
                 .getAsString();
         writeAndAwaitBackup(node);
 
