@@ -13,7 +13,6 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup.Stored;
 import io.etcdaws.model.CheckName;
-import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
@@ -74,7 +73,8 @@ public record BackupFacts(
             throws IOException, CredentialsException {
         Snapshots snapshots = Snapshots.of(store, seen);
         Instant now = triesToWrite ? snapshots.now() : Instant.now();
-        Optional<ClusterId> serving = SeenCluster.toBackUp(seen).map(it -> it.view().id());
+        Optional<ClusterId> serving =
+                SeenCluster.toBackUp(seen).map(it -> it.view().id());
         Optional<SnapshotPoint> newest = snapshots.newest(
                 snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
         return new Stored(

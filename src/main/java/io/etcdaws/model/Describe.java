@@ -104,8 +104,8 @@ public final class Describe {
         observation.peers().entrySet().stream()
                 .filter(peer -> !described.contains(peer.getKey()))
                 .sorted(Map.Entry.comparingByKey())
-                .forEach(peer -> lines.add(
-                        peer.getKey() + " (" + whose(peer.getKey(), observation.group()) + ") " + peer.getValue().describe()));
+                .forEach(peer -> lines.add(peer.getKey() + " (" + whose(peer.getKey(), observation.group()) + ") "
+                        + peer.getValue().describe()));
         lines.add(ownData(observation.dataDirectory())
                 + (observation.peersFilePresent() ? " and a peers file" : " and no peers file yet"));
         return lines;

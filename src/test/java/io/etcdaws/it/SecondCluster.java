@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** Sets up a second cluster in a group, with its own tag, ports and files. */
 public final class SecondCluster {
     public static final String TAG = "etcd-aws:events";
-    public static final int CLIENT_PORT = 4001;
+    private static final int CLIENT_PORT = 4001;
 
     private SecondCluster() {}
 

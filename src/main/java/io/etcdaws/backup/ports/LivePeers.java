@@ -39,6 +39,11 @@ record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements Restor
 
     /** Probes all addresses at the same time, because most may be gone. */
     @Override
+    public boolean logsIn() {
+        return client.logsIn();
+    }
+
+    @Override
     public Map<Address, PeerState> probe(Set<Address> addresses) {
         Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
         addresses.forEach(address -> asked.put(address, client.probe(cluster.endpoint(address), PROBE)));

@@ -63,6 +63,11 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         /** The revision of the cluster that serves, read through a quorum; empty if none does. */
         Optional<ChangeSource.Confirmed> confirmed(Observation observation);
 
+        /** Whether this node logs in with a password, which needs a quorum. */
+        default boolean logsIn() {
+            return false;
+        }
+
         /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */
         MemberSnapshot snapshotOf(Address member);
 

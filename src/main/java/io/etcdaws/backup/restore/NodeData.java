@@ -100,7 +100,8 @@ final class NodeData {
             if (seen.peers().get(address) instanceof MemberWithData member) {
                 ports.peers()
                         .revision(address)
-                        .ifPresent(revision -> running.add(Candidate.running(id, member, revision, seen)));
+                        .ifPresent(revision -> running.add(Candidate.running(
+                                id, member, revision, seen, ports.peers().logsIn())));
             }
         });
         return running;

@@ -397,7 +397,9 @@ public final class Restore implements Closeable {
         new SafetySnapshots(ports, seen).saveFirst();
         ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         if (usesPasswords) {
-            ports.operator().say("Restart the applications that log in with a password. Their requests can hang until they log in again");
+            ports.operator()
+                    .say(
+                            "Restart the applications that log in with a password. Their requests can hang until they log in again");
         }
         // Until now, the same command would finish this restore, and not go back in time once more.
         data.cleanUp(restored);

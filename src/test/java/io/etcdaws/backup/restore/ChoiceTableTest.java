@@ -166,7 +166,8 @@ class ChoiceTableTest {
         Restore.Target target = new Restore.Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
-                Samples.policy(Policy.Role.MEMBER, false), false);
+                Samples.policy(Policy.Role.MEMBER, false),
+                false);
         Restore.Request request =
                 new Restore.Request(call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
         try {

@@ -32,6 +32,7 @@ import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is restored is what was there, also where revisions and etcd's hash do not show it. */
@@ -157,6 +158,26 @@ class ExactRestoreIT extends RecordingTest {
         assertSays(
                 restore(node, "latest --replace --revision " + last).succeeded(),
                 "hash proves the keys up to revision " + (saved + 1));
+    }
+
+    /** Without quorum, 3.5.16 still tells its status, and later releases do not. Neither lets anybody log in for a snapshot. */
+    @ParameterizedTest
+    @EnumSource(names = {"V3_5", "CURRENT"})
+    void aSurvivorWithPasswordsRestoresItsOwnDataAndAnotherNodeAdvisesThat(Etcd version) throws IOException {
+        LabGroup group = groupOf(2, version, "--bcrypt-cost=4").serving();
+        LabNode survivor = backedUp(group.node(0));
+        requireLogin(survivor);
+        survivor.run("snapshot", "save").succeeded();
+        etcdctl(survivor, "put later yes --user root:secret");
+        group.node(1).terminate();
+        LabNode next = backedUp(group.launch());
+        Stream.of("ETCD_AWS_ETCD_USERNAME", "ETCD_AWS_ETCD_PASSWORD_FILE")
+                .forEach(it -> next.with(it, survivor.variable(it)));
+        Awaitility.await("the loss of the quorum")
+                .until(() -> EtcdGateway.metric(survivor, "etcd_server_has_leader") == 0);
+
+        assertEnds(7, "on " + survivor.id(), restore(next, "latest"));
+        assertSays(restore(survivor, "latest").succeeded(), "Data to restore: this node's own data (revision 2,");
     }
 
     @Test

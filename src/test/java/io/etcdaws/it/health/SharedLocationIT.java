@@ -12,6 +12,7 @@ import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.ClusterTag;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -114,8 +115,10 @@ class SharedLocationIT extends RecordingTest {
     }
 
     private static Processes.Result ask(LabNode node, String command) {
-        int port = node.peerUrl().endsWith(":2380") ? 2379 : SecondCluster.CLIENT_PORT;
-        return Processes.shell(
-                Etcd.CURRENT.binary("etcdctl") + " --endpoints=" + node.address() + ":" + port + " " + command);
+        List<String> words =
+                new ArrayList<>(List.of(Etcd.CURRENT.binary("etcdctl"), "--endpoints=" + node.clientUrl()));
+        words.addAll(List.of(command.split(" ", -1)));
+        return Processes.start(node.directory(), "etcdctl-" + System.nanoTime(), Map.of(), words)
+                .await(LabNode.LIMIT);
     }
 }

@@ -208,7 +208,6 @@ class ClusterLifeIT extends WholeProgramTest {
                     .untilAsserted(() -> assertEquals(
                             installation.flaws(),
                             findingsOfDoctor(live.running().get(0))));
-            System.err.println("STEP " + step + " " + Instant.now());
         }
 
         private static List<String> findingsOfDoctor(LabNode node) {
@@ -216,10 +215,6 @@ class ClusterLifeIT extends WholeProgramTest {
             assertTrue(json(result.stdout()).has("checks"), result::toString);
             return EtcdGateway.array(json(result.stdout()), "checks").stream()
                     .map(JsonElement::getAsJsonObject)
-                    .peek(check -> {
-                        if (check.has("fix"))
-                            System.err.println("FINDING " + check.get("ok") + check.get("name") + check.get("finding"));
-                    })
                     .filter(check -> !check.get("ok").getAsBoolean())
                     .map(check -> check.get("finding").getAsString().replaceAll("3\\.5\\.\\d+", "3.5"))
                     .toList();

@@ -35,7 +35,11 @@ class IpFamilyIT extends WholeProgramTest {
 
         assertEquals(List.of(Address.parse(member.etcdAddress())), ownHostsOf(member));
         LabGroup.awaitHealthy(List.of(member));
-        assertANewNodeNamesTheSetting(group, "auto", "ipv6");
+        LabNode second = assertANewNodeNamesTheSetting(group, "auto", "ipv6");
+        second.startEtcd();
+        Awaitility.await("the second member")
+                .until(() ->
+                        second.etcdctl("get", "key", "--consistency=s").stdout().equals("key\nold\n"));
     }
 
     /** The IPv4 addresses of this lab are loopback addresses, which no member keeps. So only unit tests show that part. */
@@ -43,32 +47,27 @@ class IpFamilyIT extends WholeProgramTest {
     void aNewNodeWithIpv6NamesTheSettingInAClusterWithIpv4() {
         LabGroup group = groupOf(1).serving();
         group.cloud().setSubnet(SubnetType.DUAL_STACK);
-        group.node(0).etcdctl("put", "key", "old").succeeded();
-        assertANewNodeNamesTheSetting(group, "ipv6", "ipv4");
+        LabNode second = assertANewNodeNamesTheSetting(group, "ipv6", "ipv4");
+        assertEquals(List.of(Address.parse(second.address())), ownHostsOf(second));
     }
 
-    private static void assertANewNodeNamesTheSetting(LabGroup group, String wrong, String right) {
+    /** Returns the new node, which has joined with the advised setting. */
+    private static LabNode assertANewNodeNamesTheSetting(LabGroup group, String wrong, String right) {
         LabNode member = group.node(0).knowingItsData().with(SETTING, wrong);
         String advice = "setup --again --set " + SETTING + "=" + right;
         Result doctor = member.run("doctor");
         assertTrue(doctor.exitCode() == 10 && doctor.stdout().contains(advice), doctor::toString);
 
         group.cloud().setDesired(2);
-        SubnetType subnet = group.cloud().subnet();
-        // The harness lets the etcd of a new node listen at IPv6 if the subnet has it.
-        group.cloud().setSubnet(right.equals("ipv6") ? subnet : SubnetType.IPV4_ONLY);
         LabNode second = group.launch().knowingItsData().with(SETTING, wrong);
-        group.cloud().setSubnet(subnet);
         Result waiting = second.run("--once", "--timeout", "15s");
         assertEnds(7, advice, waiting);
         assertEnds(7, "(another address of " + member.id() + ") serves", waiting);
         assertFalse(Files.exists(second.peersFile()));
         assertEquals(Set.of(member.peerUrl()), LabGroup.members(member).keySet());
 
-        second.with(SETTING, right).decideAndStartEtcd();
-        Awaitility.await("the second member")
-                .until(() ->
-                        second.etcdctl("get", "key", "--consistency=s").stdout().equals("key\nold\n"));
+        second.with(SETTING, right).onceSucceeds();
+        return second;
     }
 
     private static List<Address> ownHostsOf(LabNode node) {

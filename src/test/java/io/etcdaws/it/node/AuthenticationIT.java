@@ -73,7 +73,8 @@ class AuthenticationIT extends WholeProgramTest {
         procedure.run(node, "user add");
         procedure.run(node, "auth enable");
         String snapshot = json(node.run("snapshot", "save", "--output", "json").succeeded())
-                .getAsJsonObject("snapshot").get("id")
+                .getAsJsonObject("snapshot")
+                .get("id")
                 .getAsString();
         writeAndAwaitBackup(node);
 

@@ -83,12 +83,18 @@ public record Candidate(
         this(name, description, kind, version, members, false);
     }
 
-    /** The data of an etcd that has reported its revision. One that etcd has found to be corrupt is never fetched. */
-    public static Candidate running(InstanceId on, PeerState.MemberWithData member, long revision, Observation seen) {
-        // A learner refuses the calls for a snapshot. Its file can be copied while no cluster serves.
+    /**
+     * The data of an etcd that has reported its revision. One that etcd has found to be corrupt is never fetched.
+     *
+     * @param logsIn whether this node needs a login with a password to get a snapshot
+     */
+    public static Candidate running(
+            InstanceId on, PeerState.MemberWithData member, long revision, Observation seen, boolean logsIn) {
+        // A learner refuses the calls for a snapshot, and a login needs a quorum. The file can be copied while no
+        // cluster serves.
         boolean provides = member instanceof PeerState.Serving serving
                 && !serving.database().corrupt()
-                && (!serving.learner() || seen.clusters().serves());
+                && ((!serving.learner() && !logsIn) || seen.clusters().serves());
         boolean own = seen.isSelf(on);
         return new Candidate(
                 on.value(),

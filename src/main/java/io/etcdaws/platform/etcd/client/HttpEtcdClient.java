@@ -67,6 +67,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
         }
     }
 
+    /** Whether it has a user and a password. */
+    public boolean logsIn() {
+        return connections.credentials().login().isPresent();
+    }
+
     /** Closes the idle connections, and each other one when its call has ended. */
     public void closeConnections() {
         connections.close();

@@ -328,7 +328,7 @@ class RecoveringTest {
         PeerState.Serving learner = Samples.serving(CLUSTER, A.id(), members, Optional.of(B.id()), false, true);
         nodes.put(1, learner);
         own = DataDirectory.of(A.id(), CLUSTER);
-        data.add(Candidate.running(Samples.SELF.id(), learner, 103, seen()));
+        data.add(Candidate.running(Samples.SELF.id(), learner, 103, seen(), false));
         backup(100);
         terminate(8, 2);
 
@@ -627,7 +627,8 @@ class RecoveringTest {
     private void survives(int number, long revision) {
         nodes.put(number, withoutQuorum(number, members));
         own = number == 1 ? DataDirectory.of(A.id(), CLUSTER) : own;
-        data.add(Candidate.running(Samples.instance(number).id(), withoutQuorum(number, members), revision, seen()));
+        data.add(Candidate.running(
+                Samples.instance(number).id(), withoutQuorum(number, members), revision, seen(), false));
     }
 
     private void backup(long revision) {

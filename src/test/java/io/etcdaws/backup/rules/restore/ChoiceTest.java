@@ -116,7 +116,7 @@ class ChoiceTest {
 
     private Candidate running(int number, PeerState.MemberWithData state, long revision) {
         nodes.put(number, state);
-        candidates.add(Candidate.running(Samples.instance(number).id(), state, revision, seen()));
+        candidates.add(Candidate.running(Samples.instance(number).id(), state, revision, seen(), false));
         return candidates.get(candidates.size() - 1);
     }
 
@@ -131,6 +131,18 @@ class ChoiceTest {
         for (int number = 1; number <= 3; number++) {
             running(number, (PeerState.Serving) Samples.serving(number, A, B, C), revision);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, DATABASE", "2, true, OUT_OF_REACH", "2, false, RUNNING_MEMBER"})
+    void withoutQuorumAMemberSendsNoSnapshotToANodeThatMustLogIn(int number, boolean logsIn, Kind kind) {
+        withoutQuorum(number, 100);
+        PeerState.Serving member =
+                Samples.serving(CLUSTER, new MemberId(number), MEMBERS, Optional.empty(), false, false);
+        assertEquals(
+                kind,
+                Candidate.running(Samples.instance(number).id(), member, 100, seen(), logsIn)
+                        .kind());
     }
 
     private void assertRestores(Candidate expected) {
