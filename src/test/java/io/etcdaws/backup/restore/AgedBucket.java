@@ -42,7 +42,10 @@ import org.apache.pekko.util.ByteString;
  * Each file of changes has one revision. After each snapshot, the files that are older than a day were pruned.
  */
 final class AgedBucket implements AutoCloseable {
+    /** The program compares the bucket's times with the real clock. */
+    @SuppressWarnings("TimeInStaticInitializer")
     static final Instant END = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(1));
+
     static final String URL = "s3://bucket/etcd";
 
     private static final long NEWEST_SNAPSHOT = 100_000_000;

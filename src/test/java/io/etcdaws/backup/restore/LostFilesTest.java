@@ -143,7 +143,9 @@ class LostFilesTest {
         Optional<Instant> asOf = advisedAsOf("snapshot inspect", ExitCode.REFUSED);
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
-        assertTrue(refusal.getMessage().contains("the newest files of the backup are lost"), refusal::getMessage);
+        assertTrue(
+                String.valueOf(refusal.getMessage()).contains("the newest files of the backup are lost"),
+                refusal::getMessage);
         assertEquals(Optional.of(AFTERWARDS), asOf, said);
         assertEquals(bucket.last, restore(bucket, LATEST.readingAsOf(asOf)));
     }
@@ -330,7 +332,7 @@ class LostFilesTest {
         CommandFailed refusal = refusal(bucket, LATEST);
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
-        assertTrue(refusal.getMessage().contains(code), refusal::getMessage);
+        assertTrue(String.valueOf(refusal.getMessage()).contains(code), refusal::getMessage);
         assertEquals(bucket.last, restore(bucket, Advised.by(refusal)));
         assertEquals(bucket.last, restore(bucket, LATEST.acceptingLoss(true)));
     }
