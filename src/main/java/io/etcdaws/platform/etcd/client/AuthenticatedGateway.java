@@ -36,7 +36,7 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
         Optional<Token> first = tokens().of(baseUrl);
         return postCheckingIssuer(path, request, first)
                 .thenCompose(reply -> {
-                    if (reply.ok() || !Refusals.asksForLogin(reply)) {
+                    if (reply.ok() || !mayNeedToken(reply, first)) {
                         return completedFuture(reply);
                     }
                     // Nothing was done, so a retry is safe. No login in advance, because it needs a quorum.
@@ -50,6 +50,12 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
                     return other.isPresent() ? post(path, request, other) : completedFuture(reply);
                 })
                 .thenApply(HttpReply::orRefusal);
+    }
+
+    /** If etcd checks client certificates, a request without a token can count as one of the gateway's own user, who has no permissions. */
+    private static boolean mayNeedToken(HttpReply refusal, Optional<Token> sent) {
+        return Refusals.asksForLogin(refusal)
+                || (sent.isEmpty() && Refusals.of(refusal).kind() == EtcdException.Kind.DENIED);
     }
 
     /** For many requests at once, which must not each log in. Fails if etcd refuses the present token. */

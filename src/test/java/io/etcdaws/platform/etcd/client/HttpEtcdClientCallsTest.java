@@ -217,6 +217,19 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         assertEquals(List.of(LOG_IN + " {\"name\":\"root\",\"password\":\"secret\"}"), asked(LOG_IN));
     }
 
+    /** etcd 3.5.16 answers like this if it checks client certificates. */
+    @Test
+    void logsInOnceWhenARequestWithoutATokenLacksThePermission() {
+        requireToken("of root", error35(403, 7, "etcdserver: permission denied"))
+                .on(LOG_IN, login(1, "of root"));
+        usePassword();
+        await(addVoter());
+
+        requireToken("of nobody", error35(403, 7, "etcdserver: permission denied"));
+        assertFails(Kind.DENIED, addVoter());
+        assertEquals(1, asked(LOG_IN).size());
+    }
+
     @Test
     void logsInAgainWhenItsTokenIsForgotten() {
         requireToken("second", INVALID_TOKEN).on(LOG_IN, json(200, "{\"token\":\"first\"}"));
