@@ -143,7 +143,9 @@ class ArchitectureTest {
 
     @Test
     void whoeverUsesABackupAsksOneReader() {
-        assertEquals(Set.of("Backup"), usersOf(".*(FetchedChanges.from|RevisionFinder.<init>)\\(.*"));
+        assertEquals(
+                Set.of("Backup", "FetchedChanges"),
+                usersOf(".*(FetchedChanges.(from|passOn)|RevisionFinder.<init>)\\(.*"));
         // The others read the catalog in order to change the backup.
         assertEquals(Set.of("Backup", "Pruning", "Snapshots"), usersOf(".*Snapshots.catalog.*"));
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup;
 
+import io.etcdaws.backup.changes.ChangeListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionFinder;
 import io.etcdaws.backup.rules.ChangeFile;
@@ -33,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,19 +47,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backup {
     private final Snapshots snapshots;
-    private final Optional<Function<String, Progress>> progress;
+    private final Function<String, Progress> progress;
     private Set<SnapshotId> dataFiles = Set.of();
     private @Nullable Catalog catalog;
 
     public Backup(Snapshots snapshots) {
-        this.snapshots = snapshots;
-        this.progress = Optional.empty();
+        this(snapshots, Progress::new);
     }
 
-    /** For a command, which shows that it reads a large catalog. */
+    /** For a command, which shows how far it has read. */
     public Backup(Snapshots snapshots, Function<String, Progress> progress) {
         this.snapshots = snapshots;
-        this.progress = Optional.of(progress);
+        this.progress = progress;
     }
 
     // What it has.
@@ -69,19 +70,16 @@ public final class Backup {
 
     public Catalog catalog() throws IOException {
         if (catalog == null) {
-            catalog = progress.isPresent()
-                    ? progress.get()
-                            .apply("Reading the descriptions of the snapshots")
-                            .during(this::readCatalog)
-                    : readCatalog();
+            Progress step = progress.apply(Snapshots.READING_CATALOG);
+            catalog = step.during(() -> readCatalog(step));
         }
         return catalog;
     }
 
     /** A description is written after its data. In this order, a snapshot that is just being saved seldom looks incomplete. */
-    private Catalog readCatalog() throws IOException {
+    private Catalog readCatalog(Progress step) throws IOException {
         dataFiles = snapshots.dataFiles();
-        Catalog read = snapshots.catalog();
+        Catalog read = snapshots.catalog(step);
         if (!read.readable().stream().allMatch(it -> dataFiles.contains(it.id()))) {
             dataFiles = snapshots.dataFiles();
         }
@@ -285,12 +283,39 @@ public final class Backup {
     /** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
     public FetchedChanges fetchChanges(ClusterId cluster, long after, Moment until, long horizon, Path directory)
             throws IOException {
-        return FetchedChanges.from(changesOf(cluster), after, until, horizon, directory);
+        Progress step = readingChanges(after, until.revision());
+        return step.during(
+                () -> FetchedChanges.from(changesOf(cluster), after, until, horizon, directory, step::advance));
+    }
+
+    /**
+     * Passes on the changes after a revision as their files arrive, see {@link FetchedChanges#passOn}.
+     *
+     * @param present the cluster's revision, if it is known. It shows how many changes are left
+     */
+    public FetchedChanges passOnChanges(
+            ClusterId cluster, long after, long last, OptionalLong present, Path directory, ChangeListener listener)
+            throws IOException {
+        Progress step = readingChanges(after, OptionalLong.of(Math.min(last, present.orElse(last))));
+        return step.during(() -> FetchedChanges.passOn(
+                changesOf(cluster), after, Moment.atRevision(last), directory, listener, step::advance));
+    }
+
+    private Progress readingChanges(long after, OptionalLong last) {
+        return progress.apply("Reading the recorded changes")
+                .counting(
+                        "revisions",
+                        last.stream()
+                                .filter(it -> it < Long.MAX_VALUE)
+                                .map(it -> Math.max(0, it - after))
+                                .findAny());
     }
 
     /** Unpacks a snapshot into a new file, and checks it. */
     public Path fetch(Snapshot snapshot, Path file) throws IOException {
-        try (InputStream data = snapshots.open(snapshot)) {
+        try (InputStream opened = snapshots.open(snapshot);
+                InputStream data =
+                        progress.apply("Reading " + snapshot.id()).reading(opened, OptionalLong.of(snapshot.size()))) {
             ScratchCopy.write(data, file);
         }
         return file;

@@ -6,10 +6,12 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.Stages;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
 import java.util.stream.Stream;
 
 /** Finds keys of etcd's v2 API. They are outside its database, so neither snapshots nor recorded changes have them. */
@@ -29,7 +31,16 @@ public final class V2Keys {
                         && !EtcdVersion.parse(member.version()).atLeast(3, 6))
                 .findFirst()
                 .flatMap(address -> EtcdException.await(Stages.optional(client.hasV2Keys(cluster.endpoint(address)))))
-                .orElseGet(() -> session.settings().dataDirectory().data().hasV2Keys());
+                .orElseGet(() -> areOnDisk(session.settings().dataDirectory().data()));
+    }
+
+    /** For a warning, so an unreadable file counts as none. The check before an upgrade reports that file. */
+    private static boolean areOnDisk(EtcdData data) {
+        try {
+            return data.hasV2Keys();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Adds the warning to the report about a snapshot, if there are such keys. */

@@ -85,8 +85,7 @@ public final class DoctorCommand implements Query {
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
                     .value(UPGRADE_TO)
-                    .ifPresent(version -> checks.addAll(Upgrade.to(
-                            version, seen, data.optionsOfEtcd(), hasV2Keys || data.hasV2Keys(), logOf(data))));
+                    .ifPresent(version -> checks.addAll(checkUpgrade(version, seen, data, hasV2Keys)));
             return report(ClusterVerdict.of(seen), checks);
         } catch (CommandFailed e) {
             return report(UNOBSERVED, List.of(failed(e)));
@@ -119,12 +118,16 @@ public final class DoctorCommand implements Query {
         }
     }
 
-    private static Upgrade.Log logOf(EtcdData data) {
+    private static List<Check> checkUpgrade(EtcdVersion to, Observation seen, EtcdData data, boolean servesV2Keys) {
+        boolean hasV2Keys = servesV2Keys;
+        Upgrade.Log log;
         try {
-            return data.replaysV2Requests() ? Upgrade.Log.WITH_V2_REQUESTS : Upgrade.Log.WITHOUT_V2_REQUESTS;
+            hasV2Keys |= data.hasV2Keys();
+            log = data.replaysV2Requests() ? Upgrade.Log.WITH_V2_REQUESTS : Upgrade.Log.WITHOUT_V2_REQUESTS;
         } catch (IOException e) {
-            return Upgrade.Log.UNREADABLE;
+            log = Upgrade.Log.UNREADABLE;
         }
+        return Upgrade.to(to, seen, data.optionsOfEtcd(), hasV2Keys, log);
     }
 
     /** Empty if there is nothing to compare. */

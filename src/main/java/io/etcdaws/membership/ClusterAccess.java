@@ -7,6 +7,7 @@ import io.etcdaws.membership.round.RoundListener;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -142,7 +144,12 @@ public final class ClusterAccess {
 
     /** Begins to read a snapshot from the member at an address. */
     public MemberSnapshot snapshot(Address address) throws CredentialsException {
-        return EtcdException.await(client().snapshot(endpoint(address)));
+        MemberSnapshot snapshot = EtcdException.await(client().snapshot(endpoint(address)));
+        OptionalLong size = last.map(seen -> seen.peers().get(address)).orElse(null) instanceof PeerState.Serving member
+                ? OptionalLong.of(member.database().size())
+                : OptionalLong.empty();
+        return snapshot.withData(
+                session.progress("Reading the database at " + address).reading(snapshot.data(), size));
     }
 
     /** Each observation reads the client's certificates and passwords again. */

@@ -3,65 +3,66 @@ package io.etcdaws.backup.changes;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.store.FetchBudget;
+import io.etcdaws.backup.store.OrderedFetch;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.files.ScratchCopy;
-import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Follows the files of changes from a revision on. It takes another file that has the same changes as a damaged one, but never skips a revision. */
 final class ChangeFetch implements AutoCloseable {
-    /** Most files are small, so the time goes into waiting for the store. */
-    private static final int AT_ONCE = 4;
-
     /** The directory may be on etcd's disk. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
-    private static final Duration TIME_TO_END = Duration.ofMinutes(1);
+    /** Gets each file that was checked, and leads from one revision to a later one. */
+    interface Receiver {
+        void checked(FetchedChanges.Copy copy, long from, long to) throws IOException;
+    }
 
-    private record Download(ChangeFile file, Threads.Task<Path> copy) {}
+    private record Download(FetchedChanges.Copy copy, Optional<IOException> failure) {}
 
     private final ChangeFiles files;
     private final long after;
     private final Moment until;
     private final long horizon;
     private final Path directory;
-    private final Deque<Download> downloads = new ArrayDeque<>();
-    private final List<FetchedChanges.Copy> copies = new ArrayList<>();
-
+    private final Receiver receiver;
+    private final OrderedFetch<Download> downloads;
+    private @Nullable FileStore disk;
     private long requested;
     private long bytes;
     private Reach reach;
     private Optional<FetchedChanges.Stop> stop = Optional.empty();
 
-    ChangeFetch(ChangeFiles files, long after, Moment until, long horizon, Path directory) {
+    ChangeFetch(ChangeFiles files, long after, Moment until, long horizon, Path directory, Receiver receiver) {
         this.files = files;
         this.after = after;
         this.until = until;
         this.horizon = horizon;
         this.directory = directory;
+        this.receiver = receiver;
+        this.downloads = new OrderedFetch<>(files.fetchBudget());
         this.requested = after;
         this.reach = new Reach(after, Optional.empty(), Optional.empty());
     }
 
-    FetchedChanges run() throws IOException {
+    /** The result has the copies that the receiver has put into that list. */
+    FetchedChanges run(List<FetchedChanges.Copy> kept) throws IOException {
         files.visitAfter(after, this::visit);
-        checkDownloads(0);
+        checkAll();
         return new FetchedChanges(
                 files.cluster(),
-                List.copyOf(copies),
+                List.copyOf(kept),
                 after,
                 reach.revision,
                 reach.at,
@@ -73,88 +74,92 @@ final class ChangeFetch implements AutoCloseable {
     private boolean visit(ChangeFile file) throws IOException {
         if (!file.continues(requested) || requested >= until.revision().orElse(Long.MAX_VALUE)) {
             // It is needed after all if one before it is damaged.
-            checkDownloads(0);
+            checkAll();
         }
         if (reach.isComplete()) {
             return false;
         }
         if (file.continues(requested)) {
-            downloads.add(new Download(file, Threads.start("download", () -> download(file))));
+            while (!downloads.tryAdd(FetchBudget.SMALL_BYTES, () -> download(file))) {
+                checkNext();
+            }
             requested = file.last();
-            checkDownloads(AT_ONCE - 1);
+            if (stop.isPresent()) {
+                // Unless this file or one before it mends the hole, the files behind it are of no use.
+                checkAll();
+            }
         } else if (file.last() > reach.revision) {
             noteHoleBefore(file);
         }
         return !reach.isComplete();
     }
 
-    private Path download(ChangeFile file) throws IOException {
-        if (freeBytes() < SPARE_BYTES) {
-            throw new MachineException("the disk of " + directory + " is almost full");
+    private Download download(ChangeFile file) {
+        FetchedChanges.Copy copy = new FetchedChanges.Copy(file, directory.resolve(file.toString()));
+        try {
+            if (freeBytes() < SPARE_BYTES) {
+                throw new MachineException("the disk of " + directory + " is almost full");
+            }
+            try (InputStream content = files.open(file)) {
+                ScratchCopy.write(content, copy.path());
+            }
+            return new Download(copy, Optional.empty());
+        } catch (IOException e) {
+            return new Download(copy, Optional.of(e));
         }
-        Path copy = directory.resolve(file.toString());
-        try (InputStream content = files.open(file)) {
-            ScratchCopy.write(content, copy);
-        }
-        return copy;
     }
 
-    private long freeBytes() throws MachineException {
+    private synchronized long freeBytes() throws MachineException {
         try {
-            return Files.getFileStore(directory).getUsableSpace();
+            if (disk == null) {
+                disk = Files.getFileStore(directory);
+            }
+            return disk.getUsableSpace();
         } catch (IOException e) {
             throw new MachineException("cannot read the free space of " + directory, e);
         }
     }
 
-    private void checkDownloads(int mayRemain) throws IOException {
-        while (downloads.size() > mayRemain) {
-            Download next = downloads.element();
-            if (!reach.isComplete() && next.file().continues(reach.revision)) {
-                check(next);
-            } else {
-                // The caller may delete the directory as soon as this fetch has ended.
-                Threads.endsWithin(next.copy().result(), TIME_TO_END);
-            }
-            downloads.remove();
+    private void checkAll() throws IOException {
+        while (!downloads.isEmpty()) {
+            checkNext();
         }
-        if (downloads.isEmpty()) {
-            requested = reach.revision;
+        requested = reach.revision;
+    }
+
+    private void checkNext() throws IOException {
+        Download next = downloads.next();
+        if (!reach.isComplete() && next.copy().file().continues(reach.revision)) {
+            check(next);
         }
     }
 
     /** A failure of this machine ends the fetch, because it does not show how far the backup leads. */
-    private void check(Download download) throws MachineException {
-        ChangeFile file = download.file();
-        Path copy;
-        try {
-            copy = await(download.copy());
-        } catch (MachineException e) {
-            throw e;
-        } catch (IOException e) {
-            stop = Optional.of(
-                    new FetchedChanges.Stop("cannot read " + files + file + ": " + FileErrors.reason(e), true));
+    private void check(Download download) throws IOException {
+        ChangeFile file = download.copy().file();
+        Path copy = download.copy().path();
+        if (download.failure().isPresent()) {
+            IOException failure = download.failure().get();
+            if (failure instanceof MachineException) {
+                throw failure;
+            }
+            stop = Optional.of(new FetchedChanges.Stop(
+                    "cannot read " + files + file + ": " + FileErrors.reason(failure), true, download.failure()));
             return;
         }
+        Reach before = reach;
         Reach further = new Reach(reach.revision, reach.at, reach.hash);
         try (InputStream content = Files.newInputStream(copy)) {
             ChangeReader.read(content, files.cluster(), file, further);
-            copies.add(new FetchedChanges.Copy(file, copy));
-            reach = further;
-            stop = Optional.empty();
         } catch (ChangeReader.Unreadable e) {
             stop = Optional.of(new FetchedChanges.Stop(files.toString() + file + " " + e.getMessage(), true));
+            return;
         } catch (IOException e) {
             throw new MachineException("cannot read " + copy, e);
         }
-    }
-
-    private static Path await(Threads.Task<Path> copy) throws IOException {
-        try {
-            return Threads.await(copy.result());
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
-        }
+        reach = further;
+        stop = Optional.empty();
+        receiver.checked(download.copy(), before.revision, further.revision);
     }
 
     private void noteHoleBefore(ChangeFile file) throws IOException {
@@ -175,8 +180,7 @@ final class ChangeFetch implements AutoCloseable {
     /** Ends the downloads that are under way, so that the caller can delete the directory. */
     @Override
     public void close() {
-        downloads.forEach(download -> download.copy().cancel());
-        downloads.forEach(download -> Threads.endsWithin(download.copy().result(), TIME_TO_END));
+        downloads.close();
     }
 
     /** How far the files lead towards the moment. */

@@ -10,9 +10,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 
 /**
  * Recorded changes without a hole, fetched to this node's disk and checked.
@@ -34,15 +36,26 @@ public record FetchedChanges(
         Optional<RecordedHash> hash,
         Optional<Stop> stop) {
 
-    record Copy(ChangeFile file, Path path) {}
+    record Copy(ChangeFile file, Path path) {
+        private void read(ClusterId cluster, ChangeListener listener) throws IOException {
+            try (InputStream content = Files.newInputStream(path)) {
+                ChangeReader.read(content, cluster, file, listener);
+            }
+        }
+    }
 
     /**
      * What is in the way.
      *
      * @param why for people
      * @param recorded whether the changes were recorded, so that they may still be found or repaired. Otherwise it is a gap
+     * @param failure of the store, if it has not handed out a file
      */
-    public record Stop(String why, boolean recorded) {}
+    public record Stop(String why, boolean recorded, Optional<IOException> failure) {
+        Stop(String why, boolean recorded) {
+            this(why, recorded, Optional.empty());
+        }
+    }
 
     /**
      * Fetches the changes after a revision up to a moment.
@@ -52,8 +65,32 @@ public record FetchedChanges(
      */
     public static FetchedChanges from(ChangeFiles files, long after, Moment until, long horizon, Path directory)
             throws IOException {
-        try (ChangeFetch fetch = new ChangeFetch(files, after, until, horizon, directory)) {
-            return fetch.run();
+        return from(files, after, until, horizon, directory, revisions -> {});
+    }
+
+    /** The same, but it tells by how many revisions each file has led further. */
+    public static FetchedChanges from(
+            ChangeFiles files, long after, Moment until, long horizon, Path directory, LongConsumer progress)
+            throws IOException {
+        List<Copy> copies = new ArrayList<>();
+        try (ChangeFetch fetch = new ChangeFetch(files, after, until, horizon, directory, (copy, from, to) -> {
+            copies.add(copy);
+            progress.accept(to - from);
+        })) {
+            return fetch.run(copies);
+        }
+    }
+
+    /** Passes on each revision once as its file arrives, and keeps no copy. So a day of changes does not fill the disk. */
+    public static FetchedChanges passOn(
+            ChangeFiles files, long after, Moment until, Path directory, ChangeListener listener, LongConsumer progress)
+            throws IOException {
+        try (ChangeFetch fetch = new ChangeFetch(files, after, until, Long.MAX_VALUE, directory, (copy, from, to) -> {
+            copy.read(files.cluster(), new Between(from, to, listener));
+            Files.delete(copy.path());
+            progress.accept(to - from);
+        })) {
+            return fetch.run(List.of());
         }
     }
 
@@ -67,9 +104,7 @@ public record FetchedChanges(
         long passed = from;
         for (Copy copy : copies) {
             if (copy.file().last() > passed) {
-                try (InputStream content = Files.newInputStream(copy.path())) {
-                    ChangeReader.read(content, cluster, copy.file(), new Between(passed, revision, listener));
-                }
+                copy.read(cluster, new Between(passed, revision, listener));
                 passed = copy.file().last();
             }
         }

@@ -5,11 +5,11 @@ import io.etcdaws.backup.rules.RecordedRevisions;
 import io.etcdaws.backup.rules.Restorable;
 import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,16 +40,17 @@ public final class StoredHistory {
     /** Reads only the descriptions and the names of files that are new. Blocks. */
     public StoredHistory update(Snapshots snapshots, ClusterId cluster) throws IOException {
         Map<SnapshotId, SnapshotPoint> listed = new HashMap<>();
-        for (SnapshotId id : snapshots.unmarked().toList()) {
-            if (id.cluster().equals(cluster)) {
-                Optional.ofNullable(points.get(id))
-                        .or(() -> snapshots
-                                .readable(id)
-                                .filter(it -> !it.isSuspect())
-                                .map(Snapshot::point))
-                        .ifPresent(point -> listed.put(id, point));
+        List<SnapshotId> unknown = new ArrayList<>();
+        snapshots
+                .unmarked()
+                .filter(id -> id.cluster().equals(cluster))
+                .forEach(id -> Optional.ofNullable(points.get(id))
+                        .ifPresentOrElse(point -> listed.put(id, point), () -> unknown.add(id)));
+        snapshots.visitReadable(unknown, snapshot -> {
+            if (!snapshot.isSuspect()) {
+                listed.put(snapshot.id(), snapshot.point());
             }
-        }
+        });
         RecordedRevisions more = recorded.copy();
         ChangeFiles files = snapshots.changesOf(cluster);
         ChangeFiles.Listing listing = recorded.isEmpty() ? files::visitAfter : files::visitRecentAfter;

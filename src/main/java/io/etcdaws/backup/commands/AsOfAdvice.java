@@ -15,6 +15,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.TypedTime;
@@ -39,6 +40,16 @@ record AsOfAdvice(Session session) {
 
     /** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
     <T> T around(Reading<T> reading, Optional<Restore.Request> request)
+            throws CommandFailed, IOException, CredentialsException, Misuse {
+        Progress progress = session.progress("Reading the backup");
+        try {
+            return read(reading, request);
+        } finally {
+            progress.end();
+        }
+    }
+
+    private <T> T read(Reading<T> reading, Optional<Restore.Request> request)
             throws CommandFailed, IOException, CredentialsException, Misuse {
         Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
         if (time.isPresent()) {
@@ -83,12 +94,10 @@ record AsOfAdvice(Session session) {
                 .orElse(failure);
     }
 
-    /** A second search could fail, and leave the refusal with advice that loses data. */
     private Optional<BackupLoss> lossBehind(CommandFailed failure) {
-        if (failure instanceof RefusedChoice refusal && refusal.lostFiles().isPresent()) {
-            return refusal.lostFiles().flatMap(BackupLoss::foundBy);
-        }
-        return failure.exitCode() == ExitCode.AWS ? Optional.empty() : findLoss();
+        return failure.exitCode() == ExitCode.AWS
+                ? BackupAccess.of(session).lostFiles().flatMap(BackupLoss::foundBy)
+                : findLoss();
     }
 
     private String hint(BackupLoss loss, Optional<Restore.Request> request) {
@@ -110,6 +119,10 @@ record AsOfAdvice(Session session) {
     private Optional<BackupLoss> findLoss() {
         Invocation invocation = session.invocation();
         BackupAccess access = BackupAccess.of(session);
+        // A second search could fail, and leave a refusal with advice that loses data.
+        if (access.lostFiles().isPresent()) {
+            return access.lostFiles().flatMap(BackupLoss::foundBy);
+        }
         // The argument of history and undo is a key.
         Optional<URI> url = invocation
                 .value(BackupAccess.FROM)

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.Backup;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.snapshot.Catalog;
 import io.etcdaws.backup.snapshot.Pruning;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.membership.ClusterAccess;
@@ -8,6 +10,7 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
@@ -15,8 +18,10 @@ import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings.ChangesPart;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Deletes old snapshots. */
@@ -50,8 +55,12 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
         ClusterAccess cluster = ClusterAccess.of(session);
         Snapshots snapshots =
                 BackupAccess.of(session).present(BackupAccess.of(session).location(), cluster.observe());
-        Pruning pruning = new Pruning(snapshots, retention, snapshots.now());
-        return new Plan(pruning, pruning.unneededChanges());
+        return session.progress("Finding what is no longer needed").during(() -> {
+            Instant now = snapshots.now();
+            Catalog catalog = new Backup(snapshots, session::progress).catalog();
+            Pruning pruning = new Pruning(snapshots, catalog, retention, now);
+            return new Plan(pruning, pruning.unneededChanges());
+        });
     }
 
     @Override
@@ -71,20 +80,27 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
     @Override
     public Report apply(Plan plan, Session session) {
         Deleted done = new Deleted(new ArrayList<>(), new ArrayList<>());
+        long files = plan.changes().stream().mapToLong(Pruning.Changes::files).sum()
+                + 2L * plan.pruning().unneededSnapshots().size();
+        Progress progress = session.progress("Deleting").counting("files", OptionalLong.of(files));
         try {
             plan.pruning()
                     .delete(
                             id -> {
+                                progress.advance(2);
                                 done.deleted().add(id.toString());
                                 session.say("deleted " + plan.pruning().describe(id));
                             },
                             changes -> {
                                 done.deletedChanges().add(changes);
                                 session.say("deleted " + changes);
-                            });
+                            },
+                            () -> progress.advance(1));
             return Report.of("", done);
         } catch (IOException e) {
             return Report.of("", done).failing(e);
+        } finally {
+            progress.end();
         }
     }
 }

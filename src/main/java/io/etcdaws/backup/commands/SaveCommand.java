@@ -106,6 +106,10 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
 
     @Override
     public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
+        return session.progress("Saving the snapshot").during(() -> carryOut(plan, session));
+    }
+
+    private Report carryOut(Plan plan, Session session) throws IOException, CredentialsException {
         if (plan instanceof ToFile to) {
             return V2Keys.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
         }

@@ -17,6 +17,7 @@ import io.etcdaws.platform.cli.LastWords;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
@@ -147,9 +148,11 @@ public final class UndoCommand implements Change<UndoPlan> {
             throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
         LastWords lastWords = new LastWords(session, plan.lastWords());
+        Progress progress = session.progress("Putting the keys back");
         try {
             return plan.apply(session::say);
         } finally {
+            progress.end();
             lastWords.withdraw();
         }
     }

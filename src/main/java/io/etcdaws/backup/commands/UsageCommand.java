@@ -13,7 +13,6 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Options;
 import io.etcdaws.platform.cli.Query;
@@ -49,7 +48,7 @@ public final class UsageCommand implements Query {
             Optional<DatabaseCopy> copy = DatabaseCopy.ofMember(ClusterAccess.of(session), seen, scratch);
             Optional<Backup> backup = stored.snapshots(seen).map(it -> new Backup(it, session::progress));
             if (copy.isPresent()) {
-                return report(copy.get(), backup, scratch, session.invocation());
+                return report(copy.get(), backup, scratch, session);
             }
             if (backup.isEmpty()) {
                 throw new CommandFailed(
@@ -65,16 +64,16 @@ public final class UsageCommand implements Query {
     private static Report readBackup(Session session) throws CommandFailed, IOException {
         Backup backup = BackupAccess.of(session).open().backup();
         Scratch scratch = KeySources.scratch(session);
-        return report(DatabaseCopy.ofBackup(backup, scratch), Optional.of(backup), scratch, session.invocation());
+        return report(DatabaseCopy.ofBackup(backup, scratch), Optional.of(backup), scratch, session);
     }
 
-    private static Report report(DatabaseCopy copy, Optional<Backup> backup, Scratch scratch, Invocation invocation)
+    private static Report report(DatabaseCopy copy, Optional<Backup> backup, Scratch scratch, Session session)
             throws IOException {
-        List<Prefix> prefixes = KeyOptions.all(KeyOptions.PREFIX, invocation);
+        List<Prefix> prefixes = KeyOptions.all(KeyOptions.PREFIX, session.invocation());
         Optional<KeySet> selection = prefixes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Selection(Optional.empty(), prefixes, List.of()));
-        Contents contents = copy.count(selection, scratch);
+        Contents contents = session.progress("Counting the keys").during(() -> copy.count(selection, scratch));
         return new UsageReport(copy, contents, copy.historySince(contents.compacted(), backup)).report();
     }
 }

@@ -89,7 +89,8 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
         LocalDrill drill = new LocalDrill(
                 cluster.client(),
                 cluster::endpoint,
-                session.settings().dataDirectory().path());
+                session.settings().dataDirectory().path(),
+                session::progress);
         try {
             String finding = session.progress("Verifying " + plan.snapshot().point())
                     .during(() -> plan.seen().isPresent()

@@ -13,13 +13,13 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,17 +33,24 @@ import java.util.function.Function;
  *
  * @param endpoint where the member at an address is asked
  */
-public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint, Path dataDirectory)
+public record LocalDrill(
+        HttpEtcdClient client,
+        Function<Address, Endpoint> endpoint,
+        Path dataDirectory,
+        Function<String, Progress> progress)
         implements Drill {
+    public LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint, Path dataDirectory) {
+        this(client, endpoint, dataDirectory, Progress::new);
+    }
 
     @Override
     public String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped {
-        return run(new Backup(snapshots), snapshot, Optional.of(seen));
+        return run(new Backup(snapshots, progress), snapshot, Optional.of(seen));
     }
 
     /** Runs a drill that does not compare the keys with a cluster. The checksum and the recorded hash are still checked. */
     public String withoutCluster(Snapshots snapshots, Snapshot snapshot) throws IOException, Skipped {
-        return run(new Backup(snapshots), snapshot, Optional.empty());
+        return run(new Backup(snapshots, progress), snapshot, Optional.empty());
     }
 
     private String run(Backup backup, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
@@ -65,10 +72,10 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             replay.tool()
                     .restoreToCompare(file, data, new EtcdTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
             String report = check(data, snapshot, live, start);
-            Files.delete(file);
             ScratchDirectory.deleteTree(data);
             ReplayDrill changes = new ReplayDrill(replay, new BackupInventory(backup), place, directory);
-            return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
+            return report
+                    + changes.around(snapshot, file).map(found -> ". " + found).orElse("");
         } catch (MachineException e) {
             throw new Skipped(e.problem().text(), e.problem().fix());
         } finally {

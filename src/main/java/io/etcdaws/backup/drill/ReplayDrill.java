@@ -19,6 +19,7 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.MachineException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -32,9 +33,10 @@ record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path
     /**
      * Returns what was found, for people; empty if no changes were recorded. Fails if a file is damaged or missing, or the keys differ.
      *
+     * @param file has the snapshot, and is used up
      * @throws Drill.Skipped if there are changes, but they cannot be replayed
      */
-    Optional<String> around(Snapshot snapshot) throws IOException, Drill.Skipped {
+    Optional<String> around(Snapshot snapshot, Path file) throws IOException, Drill.Skipped {
         ClusterId cluster = snapshot.id().cluster();
         Candidate tested = BackupInventory.candidateOf(snapshot);
         Optional<Candidate> next =
@@ -57,14 +59,22 @@ record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path
         if (after.hash().isEmpty() && previous.isPresent()) {
             FetchedChanges before = fetch(previous.get(), Optional.of(tested));
             if (before.wereRecorded()) {
-                return Optional.of(replay(stored.snapshotOf(previous.get()), before, notes));
+                Snapshot base = stored.snapshotOf(previous.get());
+                Files.delete(file);
+                requireRoom(base.size(), before, notes);
+                return Optional.of(replay(base, stored.backup().fetch(base, file), before, notes));
             }
         }
         if (after.hash().isEmpty()) {
             requireNoUnreadBase(
                     snapshot.id(), previous.map(it -> it.version().at()).orElse(Instant.MIN));
         }
-        return after.wereRecorded() ? Optional.of(replay(snapshot, after, notes)) : Optional.empty();
+        if (!after.wereRecorded()) {
+            return Optional.empty();
+        }
+        // The file has taken half of its room already.
+        requireRoom(snapshot.size() / 2, after, notes);
+        return Optional.of(replay(snapshot, file, after, notes));
     }
 
     /** The changes that lead to the snapshot may begin at one whose description cannot be read. */
@@ -86,18 +96,22 @@ record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path
         FetchedChanges changes = stored.continued(base, until, next, directory).changes();
         Optional<FetchedChanges.Stop> damage = changes.stop().filter(FetchedChanges.Stop::recorded);
         if (damage.isPresent()) {
-            throw new IOException("the recorded changes end at revision " + changes.revision() + ", because "
-                    + damage.get().why());
+            throw new IOException(
+                    "the recorded changes end at revision " + changes.revision() + ", because "
+                            + damage.get().why(),
+                    damage.get().failure().map(Throwable::getCause).orElse(null));
         }
         return changes;
     }
 
-    private String replay(Snapshot base, FetchedChanges changes, String notes) throws IOException {
-        if (!place.hasRoomFor(base.size() + 2 * changes.bytes())) {
+    private void requireRoom(long size, FetchedChanges changes, String notes) throws IOException {
+        if (!place.hasRoomFor(size + 2 * changes.bytes())) {
             throw new MachineException(
                     "the recorded changes were read, but " + place.directory() + " has no room to replay them" + notes);
         }
-        Path file = stored.backup().fetch(base, directory.resolve("base.db"));
+    }
+
+    private String replay(Snapshot base, Path file, FetchedChanges changes, String notes) throws IOException {
         Replay.Result result = replay.onto(file, changes, directory.resolve("replay"));
         if (result.proof() == ReplayProof.OTHER_KEYS) {
             throw new IoProblem(

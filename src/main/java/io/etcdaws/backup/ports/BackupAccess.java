@@ -1,12 +1,17 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.store.DownloadCache;
+import io.etcdaws.backup.store.DownloadResources;
+import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStores;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -15,11 +20,13 @@ import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Opens the backup that a command reads. */
 public final class BackupAccess implements RestorePorts.Stores {
@@ -44,6 +51,9 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     private final Session session;
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
+
+    private Optional<DownloadResources> downloads = Optional.empty();
+    private Optional<CheckResult<BackupLoss>> lostFiles = Optional.empty();
 
     private BackupAccess(Session session) {
         this.session = session;
@@ -127,6 +137,18 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .orElse(present);
     }
 
+    @Override
+    public Optional<CheckResult<BackupLoss>> searchLostFiles(
+            Optional<URI> url, Optional<Snapshots> own, Consumer<String> operator) {
+        lostFiles = RestorePorts.Stores.super.searchLostFiles(url, own, operator);
+        return lostFiles;
+    }
+
+    /** The result of {@link #searchLostFiles}, if this command has searched. */
+    public Optional<CheckResult<BackupLoss>> lostFiles() {
+        return lostFiles;
+    }
+
     /** The configured location of snapshots. */
     public URI location() throws CommandFailed {
         String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
@@ -148,9 +170,22 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .map(seen -> seen.self().region())
                 .orElse(FIRST_REGION);
         return stores.computeIfAbsent(location, it -> {
-            SnapshotStore opened = SnapshotStores.open(it, session.settings(), region, session.system());
+            SnapshotStore opened = SnapshotStores.open(it, session.settings(), region, session.system(), downloads());
             session.atEnd(opened::close);
             return opened;
         });
+    }
+
+    /** All stores of a command share them. Periodic mode gives the session a cache that outlives it. */
+    private DownloadResources downloads() {
+        if (downloads.isEmpty()) {
+            DownloadCache cache =
+                    session.shared(DownloadCache.class, any -> DownloadCache.in(ScratchDirectory.ON_DISK));
+            cache.begin();
+            session.atEnd(cache::end);
+            downloads = Optional.of(new DownloadResources(
+                    session.isInPeriodicMode() ? FetchBudget.small() : FetchBudget.ofCommand(), cache));
+        }
+        return downloads.orElseThrow();
     }
 }

@@ -1,15 +1,18 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Confirmer;
 import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.snapshot.StoredGroup;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -35,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** What a restore talks to. The simulator replaces each part. All methods block. */
@@ -91,6 +95,12 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
 
         SnapshotStore store(URI location);
+
+        /** See {@link LossSearch#runPatiently}. */
+        default Optional<CheckResult<BackupLoss>> searchLostFiles(
+                Optional<URI> url, Optional<Snapshots> own, Consumer<String> operator) {
+            return new LossSearch(this::store, url, own).runPatiently(operator);
+        }
 
         /** The backup that a URL names. See {@link StoredGroup#narrowedTo}. */
         default StoredGroup groupAt(BackupUrl url) throws IOException, CommandFailed {

@@ -50,7 +50,10 @@ final class AutomaticRestore implements Restore.Gate {
         Silent operator = new Silent(ports.operator());
         try (Restore restore =
                 open(new RestorePorts(ports.aws(), ports.peers(), ports.stores(), ports.machine(), operator))) {
-            return restore.foresee().orElseThrow();
+            Recovery planned = restore.foresee().orElseThrow();
+            // Not after a refusal, whose cause may be a file that was damaged on its way.
+            access.keepDownloads();
+            return planned;
         }
     }
 

@@ -15,6 +15,9 @@ public interface RestoreAccess extends Closeable {
 
     Restore.Target target() throws CommandFailed;
 
+    /** Lets the next attempt use the files that this one has downloaded, if they are unchanged. */
+    default void keepDownloads() {}
+
     /** Puts this instance in service, and returns what AWS has done, for the log. */
     String completeLaunchHook(Observation seen) throws CommandFailed;
 }

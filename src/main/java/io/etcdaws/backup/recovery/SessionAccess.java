@@ -2,6 +2,7 @@ package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Transition;
@@ -13,12 +14,31 @@ import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives periodic mode the ports of the restore command. What the command would print goes to the log. */
-public record SessionAccess(Session session) implements RestoreAccess, RestorePorts.Operator {
+public record SessionAccess(Session session, DownloadCache downloads) implements RestoreAccess, RestorePorts.Operator {
     private static final Logger log = LoggerFactory.getLogger(SessionAccess.class);
+
+    /** Longer than the pause between two attempts. */
+    private static final Duration KEEP_DOWNLOADS = Duration.ofMinutes(10);
+
+    /** All attempts get the same cache. */
+    public SessionAccess {
+        session.shared(DownloadCache.class, any -> downloads);
+    }
+
+    @Override
+    public void keepDownloads() {
+        ActorSystem<?> system = session.system();
+        system.scheduler()
+                .scheduleOnce(
+                        KEEP_DOWNLOADS, downloads.keep(), system.dispatchers().lookup(DispatcherSelector.blocking()));
+    }
 
     @Override
     public RestorePorts ports() throws CommandFailed {
@@ -57,7 +77,7 @@ public record SessionAccess(Session session) implements RestoreAccess, RestorePo
 
     @Override
     public Progress progress(String label) {
-        return new Progress(label, session.terminal().errors(), false);
+        return new Progress(label);
     }
 
     @Override

@@ -179,10 +179,8 @@ final class Chooser {
                 return;
             }
             Path directory = Files.createDirectories(workspace.file("changes"));
-            BackupInventory.Continued continued = ports.operator()
-                    .progress("Reading the recorded changes")
-                    .during(() ->
-                            backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory));
+            BackupInventory.Continued continued =
+                    backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory);
             changes.put(snapshot.name(), continued.changes());
             add(List.of(continued.finding()));
         } catch (MachineException e) {
@@ -210,7 +208,7 @@ final class Chooser {
         if (chosen == null) {
             Optional<Refusal> refusal = now.refusal();
             if (refusal.isPresent()) {
-                throw new RefusedChoice(exitCodeOf(refusal.get(), now), refusal.get(), inventory);
+                throw new RefusedChoice(exitCodeOf(refusal.get(), now), refusal.get());
             }
             chosen = UsersChoice.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
         }

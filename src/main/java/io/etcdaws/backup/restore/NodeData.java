@@ -119,16 +119,19 @@ final class NodeData {
     }
 
     private OptionalLong fetchUsersVersion(Source source) throws IOException, CommandFailed {
-        String name = source.candidate().description();
-        Path file = workspace.file("users");
+        Optional<SnapshotFile> kept = workspace.kept(source);
+        if (kept.isPresent()) {
+            return usersVersionIn(kept.get().path());
+        }
+        String name = source.nameOfFile();
+        Path file = workspace.fileToKeep();
         try (InputStream opened = source.opener().open();
                 InputStream stream = ports.operator()
                         .progress("Reading the users of " + name)
                         .reading(opened, source.size())) {
-            return usersVersionIn(
-                    SnapshotFile.unpack(name, stream, file, workspace.room()).path());
-        } finally {
-            Files.deleteIfExists(file);
+            SnapshotFile unpacked = SnapshotFile.unpack(name, stream, file, workspace.room());
+            workspace.keep(source, unpacked);
+            return usersVersionIn(unpacked.path());
         }
     }
 

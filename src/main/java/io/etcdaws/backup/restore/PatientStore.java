@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -46,7 +47,7 @@ final class PatientStore implements SnapshotStore {
             } catch (NoSuchFileException e) {
                 throw e;
             } catch (IOException e) {
-                boolean mayPass = e.getCause() instanceof AwsFailure cause && cause.retryable();
+                boolean mayPass = AwsFailure.mayPass(e);
                 if (mayPass && !told.getAndSet(true)) {
                     operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + e.getMessage());
                 }
@@ -78,6 +79,11 @@ final class PatientStore implements SnapshotStore {
     @Override
     public List<String> listAfter(String directory, String after, int most) throws IOException {
         return patiently(() -> store.listAfter(directory, after, most));
+    }
+
+    @Override
+    public List<String> listAfter(String directory, String after, int most, Shortcut shortcut) throws IOException {
+        return patiently(() -> store.listAfter(directory, after, most, shortcut));
     }
 
     @Override
@@ -120,6 +126,11 @@ final class PatientStore implements SnapshotStore {
                 content.close();
             }
         };
+    }
+
+    @Override
+    public FetchBudget fetchBudget() {
+        return store.fetchBudget();
     }
 
     @Override

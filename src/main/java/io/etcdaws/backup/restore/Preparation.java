@@ -75,8 +75,16 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         for (String ofEarlierData : List.of("snapshot", "replay")) {
             ScratchDirectory.deleteTree(workspace.file(ofEarlierData));
         }
-        Database database =
-                source.changes().isPresent() ? replayed(source, source.changes().get()) : fetched(source);
+        Optional<SnapshotFile> kept = workspace.takeKept(source);
+        // A kept file has taken half of its room already.
+        long needed = source.size().orElse(0) / (kept.isPresent() ? 2 : 1)
+                + 2 * source.changes().map(FetchedChanges::bytes).orElse(0L);
+        workspace.requireRoom(
+                source.changes().isPresent() ? source.candidate().description() : source.nameOfFile(), needed);
+        SnapshotFile file = kept.isPresent() ? kept.get() : fetch(source);
+        Database database = source.changes().isPresent()
+                ? replayed(source, file.path(), source.changes().get())
+                : fetched(source, file);
         if (until.exact() && until.revision().isPresent()) {
             long revision = source.changes().isPresent()
                     ? database.data().version().revision()
@@ -105,8 +113,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
                 .apply(database.file(), findings);
     }
 
-    private Database fetched(Source source) throws IOException, CommandFailed {
-        SnapshotFile file = fetch(source);
+    private Database fetched(Source source, SnapshotFile file) throws IOException {
         Candidate data = source.candidate();
         boolean unchecked = data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum();
         return new Database(
@@ -120,9 +127,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         return source.description().flatMap(Snapshot::doubt).stream();
     }
 
-    private Database replayed(Source source, FetchedChanges changes) throws IOException, CommandFailed {
-        workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
-        Path snapshot = fetch(source).path();
+    private Database replayed(Source source, Path snapshot, FetchedChanges changes) throws IOException {
         Path directory = workspace.file("replay");
         Replay.Result result = ports.operator()
                 .progress("Replaying the recorded changes")
@@ -144,7 +149,6 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
 
     private SnapshotFile fetch(Source source) throws IOException, CommandFailed {
         String name = source.nameOfFile();
-        workspace.requireRoom(name, source.size().orElse(0));
         try (InputStream opened = source.opener().open();
                 InputStream stream =
                         ports.operator().progress("Reading " + name).reading(opened, source.size())) {

@@ -56,9 +56,10 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
 
     private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
         Instant now = snapshots.now();
-        return snapshots
-                .from(Provenance.UNKNOWN, ports.peers().confirmer(seen))
-                .saveFrom(() -> ports.peers().snapshotOf(member), now, now)
+        Snapshots confirming = snapshots.from(Provenance.UNKNOWN, ports.peers().confirmer(seen));
+        return ports.operator()
+                .progress("Saving a snapshot of the cluster")
+                .during(() -> confirming.saveFrom(() -> ports.peers().snapshotOf(member), now, now))
                 .map(saved -> saved.id().toString());
     }
 }

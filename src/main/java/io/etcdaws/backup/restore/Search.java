@@ -13,7 +13,6 @@ import io.etcdaws.backup.rules.restore.Refusal;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.backup.snapshot.BackupUrl;
-import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.snapshot.StoredGroup;
@@ -175,10 +174,9 @@ final class Search {
         if (!request.wantsLatest() || request.call().asOf().isPresent() || terms.accept(Loss.Need.CONFIRMATION)) {
             return List.of();
         }
-        return new LossSearch(ports.stores()::store, request.location(), own)
-                .runPatiently(ports.operator()::warn).stream()
-                        .map(Finding.LostFilesCheck::new)
-                        .toList();
+        return ports.stores().searchLostFiles(request.location(), own, ports.operator()::warn).stream()
+                .map(Finding.LostFilesCheck::new)
+                .toList();
     }
 
     private Optional<Source> fileAt(BackupUrl url) throws IOException, CommandFailed {

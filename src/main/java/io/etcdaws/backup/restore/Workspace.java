@@ -1,5 +1,7 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -18,7 +20,10 @@ final class Workspace implements Closeable {
     /** For the logs of two etcds, and so that the etcd of this node can go on. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
+    private record Kept(Optional<Snapshot> description, SnapshotFile file) {}
+
     private final Path parent;
+    private Optional<Kept> kept = Optional.empty();
     private Optional<ScratchDirectory> directory = Optional.empty();
 
     Workspace(Path parent) {
@@ -49,6 +54,33 @@ final class Workspace implements Closeable {
                     + parent.getParent()
                     + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
         }
+    }
+
+    /** Where a snapshot is unpacked before the data is chosen. It replaces the one that was kept. */
+    Path fileToKeep() throws IOException {
+        kept = Optional.empty();
+        return file("kept");
+    }
+
+    void keep(Source source, SnapshotFile unpacked) {
+        kept = Optional.of(new Kept(source.description(), unpacked));
+    }
+
+    /** The file that was kept, if it has the stored snapshot of this source. */
+    Optional<SnapshotFile> kept(Source source) {
+        return kept.filter(
+                        it -> it.description().isPresent() && it.description().equals(source.description()))
+                .map(Kept::file);
+    }
+
+    /** The same for a caller that uses the file up. Another snapshot is deleted, to make room. */
+    Optional<SnapshotFile> takeKept(Source source) throws IOException {
+        Optional<SnapshotFile> same = kept(source);
+        Path file = fileToKeep();
+        if (same.isEmpty()) {
+            Files.deleteIfExists(file);
+        }
+        return same;
     }
 
     Path copy(Path file) throws IOException {

@@ -43,6 +43,11 @@ public record FileVersion(
     /** Whether the file had it when that second began. Nothing that happened in the second counts. */
     public boolean existedAt(Instant time) {
         Instant second = time.truncatedTo(ChronoUnit.SECONDS);
-        return written.isBefore(second) && ended.filter(second::isAfter).isEmpty();
+        return writtenBefore(time) && ended.filter(second::isAfter).isEmpty();
+    }
+
+    /** Whether it was written before that second began. */
+    public boolean writtenBefore(Instant time) {
+        return written.isBefore(time.truncatedTo(ChronoUnit.SECONDS));
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import java.io.IOException;
@@ -10,7 +11,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -41,11 +45,18 @@ public final class ChangeFiles {
         void writeTo(OutputStream file) throws IOException;
     }
 
+    /** Finds the lowest revision of a snapshot that is not below a revision. */
+    interface NextSnapshot {
+        OptionalLong from(long revision) throws IOException;
+    }
+
     private final SnapshotStore store;
     private final String directory;
     private final ClusterId cluster;
+    private final NextSnapshot nextSnapshot;
 
-    ChangeFiles(SnapshotStore store, String groupDirectory, ClusterId cluster) {
+    ChangeFiles(SnapshotStore store, String groupDirectory, ClusterId cluster, NextSnapshot nextSnapshot) {
+        this.nextSnapshot = nextSnapshot;
         this.store = store;
         this.directory = directoryOf(groupDirectory) + cluster + "/";
         this.cluster = cluster;
@@ -94,7 +105,7 @@ public final class ChangeFiles {
         String after = ChangeFile.after(revision);
         List<String> page;
         do {
-            page = store.listAfter(directory, after, pageSize);
+            page = store.listAfter(directory, after, pageSize, this::afterHole);
             for (String name : page) {
                 Optional<ChangeFile> file = ChangeFile.parse(name).filter(it -> it.last() > revision);
                 if (file.isPresent() && !visitor.visit(file.get())) {
@@ -103,6 +114,13 @@ public final class ChangeFiles {
                 after = name;
             }
         } while (page.size() == pageSize);
+    }
+
+    /** After deleted files, changes can only be used from the next snapshot on. That is also where pruning ends. */
+    private String afterHole(String lastDeleted) throws IOException {
+        Optional<ChangeFile> file = ChangeFile.parse(lastDeleted);
+        OptionalLong next = file.isPresent() ? nextSnapshot.from(file.get().last()) : OptionalLong.empty();
+        return next.isPresent() ? ChangeFile.after(next.getAsLong()) : lastDeleted;
     }
 
     /** The last of the selected files that have a later revision. */
@@ -164,6 +182,10 @@ public final class ChangeFiles {
         return store.open(directory + file);
     }
 
+    public FetchBudget fetchBudget() {
+        return store.fetchBudget();
+    }
+
     /** Writes a file once. One that has its name has the same changes, and stays. */
     public void write(ChangeFile file, Content content) throws IOException {
         try (SnapshotStore.Upload upload = store.create(directory + file)) {
@@ -201,8 +223,16 @@ public final class ChangeFiles {
                 .toList();
     }
 
-    public void delete(ChangeFile file) throws IOException {
-        store.delete(directory + file);
+    /** Deletes up to {@link SnapshotStore#DELETED_AT_ONCE} files, and passes each on. It fails at the first one that the store keeps. */
+    public void delete(List<ChangeFile> files, Consumer<ChangeFile> deleted) throws IOException {
+        Set<String> gone =
+                store.tryToDelete(files.stream().map(file -> directory + file).toList());
+        for (ChangeFile file : files) {
+            if (!gone.contains(directory + file)) {
+                store.delete(directory + file);
+            }
+            deleted.accept(file);
+        }
     }
 
     /** For messages: where the files are. */

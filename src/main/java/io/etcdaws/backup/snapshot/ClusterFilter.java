@@ -35,10 +35,20 @@ public final class ClusterFilter {
     boolean isOwn(ClusterId cluster) {
         String key = keys.get(cluster);
         if (key == null) {
-            key = owner.keyOf(cluster).or(() -> all.clusterTagOf(cluster)).orElse(ownKey());
+            key = owner.keyOf(cluster).or(() -> storedKeyOf(cluster)).orElse(ownKey());
             keys.put(cluster, key);
         }
         return key.equals(ownKey());
+    }
+
+    private Optional<String> storedKeyOf(ClusterId cluster) {
+        try {
+            return all.clusterTagOf(cluster);
+        } catch (IOException e) {
+            return Optional
+                    .empty(); // The catalog reports the failure, or corrects the key. Restoring and pruning read it
+            // first.
+        }
     }
 
     /** Learns from descriptions, the newest first, what an earlier read has failed to find out. */

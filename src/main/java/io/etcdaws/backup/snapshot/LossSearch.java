@@ -41,9 +41,7 @@ public record LossSearch(Function<URI, SnapshotStore> stores, Optional<URI> url,
     public Optional<CheckResult<BackupLoss>> runPatiently(Consumer<String> operator) {
         AtomicBoolean told = new AtomicBoolean();
         Predicate<Exception> waitsFor = failure -> {
-            boolean mayPass = failure.getCause() instanceof AwsFailure cause
-                    && cause.retryable()
-                    && !S3Versions.areUnavailable(failure);
+            boolean mayPass = AwsFailure.mayPass(failure) && !S3Versions.areUnavailable(failure);
             if (mayPass && !told.getAndSet(true)) {
                 operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + failure.getMessage());
             }

@@ -3,6 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.ChangeRetention;
 import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -30,7 +31,7 @@ public final class Pruning {
     }
 
     private interface Action {
-        void apply(ChangeFiles files, ChangeFile file) throws IOException;
+        void apply(ChangeFiles files, List<ChangeFile> some, Consumer<ChangeFile> done) throws IOException;
     }
 
     private final Snapshots snapshots;
@@ -40,8 +41,13 @@ public final class Pruning {
 
     /** Reads the descriptions, and deletes nothing yet. Any moment of the {@code retention} stays restorable. */
     public Pruning(Snapshots snapshots, Duration retention, Instant now) throws IOException {
+        this(snapshots, snapshots.catalog(), retention, now);
+    }
+
+    /** The same with descriptions that were just read. */
+    public Pruning(Snapshots snapshots, Catalog catalog, Duration retention, Instant now) throws IOException {
         this.snapshots = snapshots;
-        this.catalog = snapshots.catalog();
+        this.catalog = catalog;
         Set<SnapshotId> withData = snapshots.dataFiles();
         List<SnapshotPoint> points = catalog.readable().stream()
                 .filter(it -> !it.isSuspect() && withData.contains(it.id()))
@@ -75,7 +81,7 @@ public final class Pruning {
     public List<Changes> unneededChanges() throws IOException {
         List<Changes> found = new ArrayList<>();
         for (ClusterId cluster : recorded.keySet()) {
-            forUnneeded(cluster, (files, file) -> {}, found::add);
+            forUnneeded(cluster, (files, some, done) -> some.forEach(done), found::add, () -> {});
         }
         return found;
     }
@@ -87,10 +93,16 @@ public final class Pruning {
 
     /** Deletes what is no longer needed, and tells what it was. Fails at the end if something could not be deleted or read. */
     public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges) throws IOException {
+        delete(deleted, deletedChanges, () -> {});
+    }
+
+    /** The same, but it also tells of each single file of changes. */
+    public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges, Runnable deletedFile)
+            throws IOException {
         Optional<IOException> failure = problem();
         for (ClusterId cluster : recorded.keySet()) {
             try {
-                forUnneeded(cluster, ChangeFiles::delete, deletedChanges);
+                forUnneeded(cluster, ChangeFiles::delete, deletedChanges, deletedFile);
             } catch (IOException e) {
                 failure = Optional.of(new IOException(
                         "cannot delete the changes that are no longer needed: " + e.getMessage(), e.getCause()));
@@ -102,20 +114,22 @@ public final class Pruning {
         }
     }
 
-    /** The oldest first, and only until one fails: that leaves no hole, and a store that refuses is not asked thousands of times. */
-    private void forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done) throws IOException {
+    /** The oldest first, and only until one fails: an interruption leaves no hole, and a store that refuses is not asked thousands of times. */
+    private void forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done, Runnable doneFile)
+            throws IOException {
         ChangeRetention retention = Objects.requireNonNull(recorded.get(cluster));
         ChangeFiles files = snapshots.changesOf(cluster);
-        Sweep sweep = new Sweep(files, action);
+        Sweep sweep = new Sweep(files, action, doneFile);
         try {
             files.visitAfter(0, file -> {
-                sweep.applyToHeld();
+                sweep.releaseHeld();
                 sweep.held = Optional.of(file).filter(it -> !retention.needs(it));
                 return sweep.held.isPresent();
             });
             if (!retention.keepsLastFile()) {
-                sweep.applyToHeld();
+                sweep.releaseHeld();
             }
+            sweep.applyToReleased();
         } finally {
             if (sweep.count > 0) {
                 done.accept(new Changes(cluster.toString(), sweep.count, sweep.lastRevision));
@@ -123,25 +137,36 @@ public final class Pruning {
         }
     }
 
-    /** Holds each file back until it is known whether it is the last one. */
+    /** Collects files for one request. It holds each file back until it is known whether it is the last one. */
     private static final class Sweep {
         private final ChangeFiles files;
         private final Action action;
+        private final Runnable doneFile;
+        private final List<ChangeFile> released = new ArrayList<>();
         private Optional<ChangeFile> held = Optional.empty();
         private long count;
         private long lastRevision;
 
-        Sweep(ChangeFiles files, Action action) {
+        Sweep(ChangeFiles files, Action action, Runnable doneFile) {
             this.files = files;
             this.action = action;
+            this.doneFile = doneFile;
         }
 
-        void applyToHeld() throws IOException {
-            if (held.isPresent()) {
-                action.apply(files, held.get());
-                count++;
-                lastRevision = held.get().last();
+        void releaseHeld() throws IOException {
+            held.ifPresent(released::add);
+            if (released.size() == SnapshotStore.DELETED_AT_ONCE) {
+                applyToReleased();
             }
+        }
+
+        void applyToReleased() throws IOException {
+            action.apply(files, released, file -> {
+                count++;
+                lastRevision = file.last();
+                doneFile.run();
+            });
+            released.clear();
         }
     }
 }

@@ -3,15 +3,19 @@ package io.etcdaws.backup.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.backup.rules.BackupOwner;
+import io.etcdaws.backup.rules.DataVersion;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.rules.Retention;
 import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.OrderedFetch;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.LimitedFile;
@@ -25,10 +29,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -36,6 +42,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots of one auto scaling group. Below its location, the store holds two files for each:
@@ -49,9 +56,14 @@ import java.util.stream.Stream;
  * since, {@code GROUP/CLUSTER/TIME.failed} says why. See also {@link SuspectMarks}.
  */
 public final class Snapshots {
+    public static final String READING_CATALOG = "Reading the descriptions of the snapshots";
+
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
     static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
+    /** An interruption leaves at most this many files of data without a description, until the next pruning. */
+    private static final int DELETED_AT_ONCE = 100;
+
     private static final String DRILLED = ".drilled";
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
@@ -63,6 +75,9 @@ public final class Snapshots {
     private final boolean beforeRestore;
     private final Function<MemberSnapshot, Provenance> provenance;
     private final SuspectMarks marks;
+
+    /** Of all snapshots. They are only read for a listing of the past, which does not change. */
+    private @Nullable List<DataVersion> versions;
 
     private Snapshots(StoredGroup group, boolean beforeRestore, Function<MemberSnapshot, Provenance> provenance) {
         this.group = group;
@@ -103,7 +118,21 @@ public final class Snapshots {
 
     /** The changes that were recorded between the snapshots of a cluster. */
     public ChangeFiles changesOf(ClusterId cluster) {
-        return new ChangeFiles(store, prefix, cluster);
+        return new ChangeFiles(store, prefix, cluster, revision -> firstRevisionFrom(cluster, revision));
+    }
+
+    /** Empty if no snapshot has that revision or a later one, or if one that cannot be read may have. */
+    private synchronized OptionalLong firstRevisionFrom(ClusterId cluster, long revision) throws IOException {
+        if (versions == null) {
+            Catalog all = catalog();
+            versions = all.problem().isPresent()
+                    ? List.of()
+                    : all.readable().stream().map(Snapshot::version).toList();
+        }
+        return versions.stream()
+                .filter(it -> it.isOf(cluster) && it.revision() >= revision)
+                .mapToLong(DataVersion::revision)
+                .min();
     }
 
     /** The clusters that have a directory for changes. */
@@ -140,6 +169,11 @@ public final class Snapshots {
 
     /** Reads all descriptions. */
     public Catalog catalog() throws IOException {
+        return catalog(new Progress(READING_CATALOG));
+    }
+
+    /** The same, for a command that shows how far it has come. */
+    public Catalog catalog(Progress progress) throws IOException {
         Map<ClusterId, IOException> unlisted = new LinkedHashMap<>();
         List<String> names = store.list(
                 prefix,
@@ -149,42 +183,71 @@ public final class Snapshots {
         List<Snapshot> readable = new ArrayList<>();
         List<Catalog.Unreadable> unreadable = new ArrayList<>();
         Set<SnapshotId> marked = marks.in(names);
-        for (SnapshotId id : ids(names, Snapshots::isSnapshot).toList()) {
-            try {
-                find(id).map(it -> marked.contains(id) ? it.asSuspect() : it)
-                        .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
-                        .ifPresent(readable::add);
-            } catch (IOException e) {
-                unreadable.add(new Catalog.Unreadable(id, e));
-            }
-        }
+        List<SnapshotId> ids = ids(names, Snapshots::isSnapshot).toList();
+        progress.counting("snapshots", OptionalLong.of(ids.size()));
+        OrderedFetch.forEach(store.fetchBudget(), ids, this::describe, (id, found) -> {
+            found.snapshot()
+                    .map(it -> marked.contains(id) ? it.asSuspect() : it)
+                    .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
+                    .ifPresent(readable::add);
+            found.failure().ifPresent(it -> unreadable.add(new Catalog.Unreadable(id, it)));
+            progress.advance(1);
+        });
         group.filter().ifPresent(it -> it.correctBy(readable));
         readable.removeIf(it -> !group.has(it.id().cluster()));
         unreadable.removeIf(it -> !group.has(it.id().cluster()));
         return new Catalog(readable, unreadable, unlisted);
     }
 
-    /** The last description of a cluster by its name; empty if there is none that can be read. */
-    Optional<Snapshot> newestDescription(ClusterId cluster) throws IOException {
-        return ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals)
-                .findFirst()
-                .flatMap(this::readable);
+    private record Description(Optional<Snapshot> snapshot, Optional<IOException> failure) {}
+
+    private Description describe(SnapshotId id) {
+        try {
+            return new Description(find(id), Optional.empty());
+        } catch (IOException e) {
+            return new Description(Optional.empty(), Optional.of(e));
+        }
     }
 
-    /** The keys that the newest snapshots of some clusters name, sorted. */
-    Set<String> clusterTagsOf(List<ClusterId> clusters) {
-        return clusters.stream()
-                .flatMap(cluster -> clusterTagOf(cluster).stream())
-                .collect(Collectors.toCollection(TreeSet::new));
+    /** Passes on the descriptions of those snapshots that can be read, in their order. */
+    public void visitReadable(List<SnapshotId> ids, Consumer<Snapshot> visitor) throws IOException {
+        OrderedFetch.forEach(store.fetchBudget(), ids, this::readable, (id, found) -> found.ifPresent(visitor));
+    }
+
+    /** The last description of a cluster by its name that is not damaged. Fails if the store does not answer. */
+    Optional<Snapshot> newestDescription(ClusterId cluster) throws IOException {
+        for (SnapshotId id :
+                ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals).toList()) {
+            Description found = describe(id);
+            if (found.failure().filter(AwsFailure::mayPass).isPresent()) {
+                throw found.failure().get();
+            }
+            if (found.snapshot().isPresent()) {
+                return found.snapshot();
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The keys that the newest snapshots of some clusters name, sorted. Fails if the store does not answer. */
+    Set<String> clusterTagsOf(List<ClusterId> clusters) throws IOException {
+        Set<String> keys = new TreeSet<>();
+        for (ClusterId cluster : clusters) {
+            try {
+                clusterTagOf(cluster).ifPresent(keys::add);
+            } catch (IOException e) {
+                // A fault that stays also hides this cluster from the catalog, which reports it.
+                if (AwsFailure.mayPass(e)) {
+                    throw e;
+                }
+            }
+        }
+        return keys;
     }
 
     /** The {@code group.cluster-tag} that a cluster's newest snapshot names. */
-    Optional<String> clusterTagOf(ClusterId cluster) {
-        try {
-            return newestDescription(cluster).flatMap(it -> it.provenance().clusterTag());
-        } catch (IOException e) {
-            return Optional.empty(); // The catalog reports it.
-        }
+    Optional<String> clusterTagOf(ClusterId cluster) throws IOException {
+        return newestDescription(cluster).flatMap(it -> it.provenance().clusterTag());
     }
 
     /**
@@ -409,15 +472,19 @@ public final class Snapshots {
     void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
         Set<SnapshotId> marked = unneeded.isEmpty() ? Set.of() : marks.in(store.list(prefix, (name, why) -> {}));
-        for (SnapshotId id : unneeded) {
-            try {
-                delete(id);
-                if (marked.contains(id)) {
-                    store.delete(prefix + SuspectMarks.nameOf(id));
+        for (int from = 0; from < unneeded.size(); from += DELETED_AT_ONCE) {
+            List<SnapshotId> some = unneeded.subList(from, Math.min(unneeded.size(), from + DELETED_AT_ONCE));
+            Set<String> gone = tryToDelete(some);
+            for (SnapshotId id : some) {
+                try {
+                    delete(id, gone);
+                    if (marked.contains(id)) {
+                        store.delete(prefix + SuspectMarks.nameOf(id));
+                    }
+                    deleted.accept(id);
+                } catch (IOException e) {
+                    failure = Optional.of(e);
                 }
-                deleted.accept(id);
-            } catch (IOException e) {
-                failure = Optional.of(e);
             }
         }
         if (failure.isPresent()) {
@@ -461,8 +528,8 @@ public final class Snapshots {
             return report;
         } catch (IOException | RuntimeException e) {
             try {
-                // A drill that was cancelled says nothing about the snapshot.
-                if (!Threads.isCancelled()) {
+                // A drill that was cancelled, or whose store did not answer, says nothing about the snapshot.
+                if (!Threads.isCancelled() && !AwsFailure.mayPass(e)) {
                     note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
                 }
             } catch (IOException unnoted) {
@@ -491,9 +558,23 @@ public final class Snapshots {
         }
     }
 
-    private void delete(SnapshotId id) throws IOException {
+    /** Returns the files that are gone. No data goes before its description. */
+    private Set<String> tryToDelete(List<SnapshotId> ids) {
+        Set<String> gone = new HashSet<>(store.tryToDelete(
+                ids.stream().map(id -> prefix + id + DESCRIPTION).toList()));
+        gone.addAll(store.tryToDelete(ids.stream()
+                .filter(id -> gone.contains(prefix + id + DESCRIPTION))
+                .map(id -> prefix + id + DATA)
+                .toList()));
+        return gone;
+    }
+
+    private void delete(SnapshotId id, Set<String> gone) throws IOException {
         // Without its description it does not count any more.
-        store.delete(prefix + id + DESCRIPTION);
-        store.delete(prefix + id + DATA);
+        for (String name : List.of(prefix + id + DESCRIPTION, prefix + id + DATA)) {
+            if (!gone.contains(name)) {
+                store.delete(name);
+            }
+        }
     }
 }

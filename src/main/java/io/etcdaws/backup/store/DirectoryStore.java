@@ -60,6 +60,7 @@ public final class DirectoryStore implements SnapshotStore {
 
     @Override
     public List<String> list(String prefix, Obstacle skipped) throws IOException {
+        requireNoFileAtRoot();
         // Only the prefix's directory is read, so that nothing else in the location can be in the way.
         Path top = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
         List<String> names = new ArrayList<>();
@@ -88,6 +89,18 @@ public final class DirectoryStore implements SnapshotStore {
                 .filter(name -> name.startsWith(prefix) && !name.contains(UNFINISHED))
                 .sorted()
                 .toList();
+    }
+
+    /** Newer Java versions report everything below a file as missing, which would look like an empty backup. */
+    private void requireNoFileAtRoot() throws IOException {
+        for (Path path = root; path != null; path = path.getParent()) {
+            if (Files.isDirectory(path)) {
+                return;
+            }
+            if (Files.isRegularFile(path)) {
+                throw new IOException("cannot read " + this + ": " + path + " is not a directory");
+            }
+        }
     }
 
     /** Reads only the names. Asking a network file system about each of many thousand files would take too long. */

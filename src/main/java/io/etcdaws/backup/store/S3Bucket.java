@@ -4,6 +4,7 @@ import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.PekkoSdkHttpClient;
 import io.etcdaws.platform.aws.SdkTransport;
 import io.etcdaws.platform.config.S3Encryption;
+import io.etcdaws.platform.http.PooledHttp;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,6 +27,10 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.HttpStatusCode;
 import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
@@ -53,6 +59,7 @@ final class S3Bucket implements AutoCloseable {
     private final URI location;
     private final Optional<URI> endpoint;
     private final Optional<S3Encryption> encryption;
+    private final DownloadResources downloads;
     private final SdkTransport transport;
     private final Supplier<PekkoSdkHttpClient> httpOfCopies;
     private final Map<String, S3AsyncClient> clientsOfCopies = new HashMap<>();
@@ -65,17 +72,34 @@ final class S3Bucket implements AutoCloseable {
             URI location,
             String likelyRegion,
             Optional<URI> endpoint,
-            Optional<S3Encryption> encryption) {
+            Optional<S3Encryption> encryption,
+            DownloadResources downloads) {
+        this.downloads = downloads;
         this.location = location;
         this.endpoint = endpoint;
         this.encryption = encryption;
-        this.transport = new SdkTransport(system, settings, TIMEOUT);
+        this.transport = new SdkTransport(
+                system,
+                settings,
+                new PooledHttp(system, TIMEOUT, settings.network(), OptionalInt.of(FetchBudget.CONNECTIONS)));
         this.httpOfCopies = () -> new PekkoSdkHttpClient(system, TIMEOUT_OF_A_COPY, settings.network());
         this.region = likelyRegion;
     }
 
     String name() {
         return location.getAuthority();
+    }
+
+    String urlOf(String key) {
+        return "s3://" + name() + "/" + key;
+    }
+
+    FetchBudget budget() {
+        return downloads.budget();
+    }
+
+    DownloadCache cache() {
+        return downloads.cache();
     }
 
     PutObjectRequest.Builder newObject(String key) {
@@ -143,7 +167,8 @@ final class S3Bucket implements AutoCloseable {
     private S3AsyncClientBuilder builder(String in, RetryStrategy retries) {
         S3AsyncClientBuilder builder = transport
                 .configure(S3AsyncClient.builder(), in)
-                .overrideConfiguration(override -> override.retryStrategy(retries))
+                .overrideConfiguration(
+                        override -> override.retryStrategy(retries).addExecutionInterceptor(new Pacer(budget())))
                 // Compatible stores do not know the checksums that the SDK would add. Uploads bring their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
@@ -162,6 +187,19 @@ final class S3Bucket implements AutoCloseable {
                 .handle((answer, failure) -> failure == null
                         ? S3Refusal.regionIn(answer.sdkHttpResponse())
                         : S3Refusal.in(failure).flatMap(S3Refusal::region)));
+    }
+
+    /** Sees each answer, also those after which the SDK repeats its request. */
+    private record Pacer(FetchBudget budget) implements ExecutionInterceptor {
+        @Override
+        public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
+            int status = context.httpResponse().statusCode();
+            if (status == HttpStatusCode.SERVICE_UNAVAILABLE || status == HttpStatusCode.THROTTLING) {
+                budget.slowDown();
+            } else if (context.httpResponse().isSuccessful()) {
+                budget.succeeded();
+            }
+        }
     }
 
     /** A request that is under way. For one thread. */

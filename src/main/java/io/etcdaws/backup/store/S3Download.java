@@ -3,100 +3,153 @@ package io.etcdaws.backup.store;
 import io.etcdaws.platform.files.BulkInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
-import software.amazon.awssdk.core.async.ResponsePublisher;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** Reads an object part by part; the next part is fetched while one is read. */
+/** Reads an object in ranges. The next ones are fetched while one is read. */
 final class S3Download extends BulkInputStream {
-    /** The HTTP client holds a whole answer, and the heap is small. */
-    private static final int FETCHED_BYTES = 2 * 1024 * 1024;
+    /** A version of an object, as a listing has named it. */
+    record Version(String id, String etag) {}
 
-    private record Part(GetObjectResponse response, ByteBuffer bytes) {}
+    private record Range(GetObjectResponse response, List<ByteBuffer> pieces) {
+        long length() {
+            return pieces.stream().mapToLong(ByteBuffer::remaining).sum();
+        }
+    }
 
     private final S3Bucket bucket;
     private final String key;
+    private final String url;
     private final @Nullable String version;
-    private final String etag;
-    private final long size;
-    private ByteBuffer part;
-    private long fetched;
-    private Optional<S3Bucket.Call<Part>> next;
+    private final DownloadCache.Entry content;
+    private final OrderedFetch<Range> ranges;
+    private final Deque<ByteBuffer> unread = new ArrayDeque<>();
+    private long received;
+    private long requested;
 
-    S3Download(S3Bucket bucket, String key, @Nullable String version) throws IOException {
+    S3Download(S3Bucket bucket, String key, Optional<Version> version) throws IOException {
         this.bucket = bucket;
         this.key = key;
-        this.version = version;
-        Part first = get(0, null, ByteBuffer.allocate(0)).awaitSmall();
-        this.etag = first.response().eTag();
-        this.part = first.bytes();
-        this.fetched = part.remaining();
+        this.url = bucket.urlOf(key);
+        this.version = version.map(Version::id).orElse(null);
+        this.ranges = new OrderedFetch<>(bucket.budget());
+        Optional<DownloadCache.Entry> cached = bucket.cache().find(url, version.map(Version::etag));
+        if (cached.isPresent()) {
+            this.content = cached.get();
+            return;
+        }
+        Range first =
+                get(bucket, key, this.version, "", 0, FetchBudget.SMALL_BYTES).awaitSmall();
         // An answer without a range is the whole object.
         String range = first.response().contentRange();
-        this.size = range == null ? fetched : Long.parseLong(range.replaceFirst(".*/", ""));
-        this.next = fetch(ByteBuffer.allocate(0));
+        this.content = new DownloadCache.Entry(
+                Objects.requireNonNullElse(first.response().eTag(), ""),
+                range == null ? first.length() : Long.parseLong(range.substring(range.lastIndexOf('/') + 1)));
+        if (!content.etag.isEmpty()) {
+            bucket.cache().add(url, content, version.isEmpty());
+        }
+        receive(first);
     }
 
-    private S3Bucket.Call<Part> get(long from, @Nullable String unchanged, ByteBuffer spare) {
+    static void firstByte(S3Bucket bucket, String key) throws IOException {
+        get(bucket, key, null, "", 0, 1).awaitSmall();
+    }
+
+    /** With an ETag, it fails if the object has been replaced. */
+    private static S3Bucket.Call<Range> get(
+            S3Bucket bucket, String key, @Nullable String version, String etag, long from, long length) {
         return bucket.start(
                 version == null ? "s3:GetObject" : "s3:GetObjectVersion",
                 s3 -> s3.getObject(
                                 it -> it.bucket(bucket.name())
                                         .key(key)
                                         .versionId(version)
-                                        .ifMatch(unchanged)
-                                        .range("bytes=" + from + "-" + (from + FETCHED_BYTES - 1)),
+                                        .ifMatch(etag.isEmpty() ? null : etag)
+                                        .range("bytes=" + from + "-" + (from + length - 1)),
                                 AsyncResponseTransformer.<GetObjectResponse>toPublisher())
-                        .thenCompose(answer -> collect(answer, spare)));
-    }
-
-    static void firstByte(S3Bucket bucket, String key) throws IOException {
-        bucket.callSmall(
-                "s3:GetObject",
-                s3 -> s3.getObject(
-                                it -> it.bucket(bucket.name()).key(key).range("bytes=0-0"),
-                                AsyncResponseTransformer.<GetObjectResponse>toPublisher())
-                        .thenCompose(answer -> collect(answer, ByteBuffer.allocate(0))));
-    }
-
-    /** Two buffers take turns, because new ones for each part would keep the garbage collector busy. */
-    private static CompletableFuture<Part> collect(ResponsePublisher<GetObjectResponse> answer, ByteBuffer spare) {
-        List<ByteBuffer> pieces = new ArrayList<>();
-        return answer.subscribe(pieces::add).thenApply(done -> {
-            int length = pieces.stream().mapToInt(ByteBuffer::remaining).sum();
-            ByteBuffer bytes = length > spare.capacity() ? ByteBuffer.allocate(length) : spare.clear();
-            pieces.forEach(bytes::put);
-            return new Part(answer.response(), bytes.flip());
-        });
-    }
-
-    private Optional<S3Bucket.Call<Part>> fetch(ByteBuffer spare) {
-        return fetched < size ? Optional.of(get(fetched, etag, spare)) : Optional.empty();
+                        .thenCompose(answer -> {
+                            List<ByteBuffer> pieces = new ArrayList<>();
+                            return answer.subscribe(pieces::add)
+                                    .thenApply(done -> new Range(answer.response(), pieces));
+                        }));
     }
 
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
-        if (!part.hasRemaining()) {
-            if (next.isEmpty()) {
+        while (unread.isEmpty() || !unread.element().hasRemaining()) {
+            if (!unread.isEmpty()) {
+                unread.remove();
+            } else if (received == content.size) {
                 return -1;
+            } else {
+                receiveMore();
             }
-            ByteBuffer spare = part;
-            part = next.get().await().bytes();
-            fetched += part.remaining();
-            next = fetch(spare);
         }
-        int count = Math.min(length, part.remaining());
-        part.get(into, from, count);
+        int count = Math.min(length, unread.element().remaining());
+        unread.element().get(into, from, count);
         return count;
+    }
+
+    private void receiveMore() throws IOException {
+        if (ranges.isEmpty()) {
+            Optional<ByteBuffer> cached = bucket.cache().read(url, content, received);
+            if (cached.isPresent()) {
+                received += cached.get().remaining();
+                unread.add(cached.get());
+                return;
+            }
+            requested = received;
+            requestMore();
+        }
+        try {
+            receive(ranges.next());
+        } catch (IOException e) {
+            // Another read must not go on behind the range that has failed.
+            ranges.close();
+            bucket.cache().forget(url);
+            throw e;
+        }
+        requestMore();
+    }
+
+    private void receive(Range range) {
+        bucket.cache().append(url, content, received, range.pieces());
+        received += range.length();
+        unread.addAll(range.pieces());
+    }
+
+    private void requestMore() {
+        boolean hasRoom = true;
+        while (hasRoom && requested < content.size) {
+            hasRoom = tryToRequest(bucket.budget().rangeBytes())
+                    || (ranges.isEmpty() && tryToRequest(FetchBudget.SMALL_BYTES));
+        }
+    }
+
+    private boolean tryToRequest(int mostBytes) {
+        long from = requested;
+        long length = Math.min(mostBytes, content.size - from);
+        boolean isAdded = ranges.tryAdd(length, () -> {
+            Range range = get(bucket, key, version, content.etag, from, length).await();
+            if (range.length() != length) {
+                throw new IOException("the store has sent " + range.length() + " bytes of " + url + ", where " + length
+                        + " were asked for");
+            }
+            return range;
+        });
+        requested += isAdded ? length : 0;
+        return isAdded;
     }
 
     @Override
     public void close() {
-        next.ifPresent(S3Bucket.Call::cancel);
+        ranges.close();
     }
 }

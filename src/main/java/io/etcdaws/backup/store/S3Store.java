@@ -11,10 +11,17 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
+import software.amazon.awssdk.services.s3.model.DeletedObject;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Objects in an S3 bucket. They are sent and fetched in parts, so memory is small and constant, and the SDK can repeat what fails.
@@ -23,6 +30,7 @@ public final class S3Store implements SnapshotStore {
     static final int MOST_FILES = 100_000;
 
     private static final int PAGE = 1000;
+    private static final Logger log = LoggerFactory.getLogger(S3Store.class);
 
     private final URI location;
     private final S3Bucket bucket;
@@ -36,7 +44,7 @@ public final class S3Store implements SnapshotStore {
      * @param endpoint of a store other than AWS's; its buckets are addressed by path
      */
     public S3Store(ActorSystem<?> system, AwsSettings settings, URI location, String region, Optional<URI> endpoint) {
-        this(system, settings, location, region, endpoint, Optional.empty());
+        this(system, settings, location, region, endpoint, Optional.empty(), DownloadResources.small());
     }
 
     /** The same, but uploads may name their encryption. */
@@ -46,9 +54,10 @@ public final class S3Store implements SnapshotStore {
             URI location,
             String region,
             Optional<URI> endpoint,
-            Optional<S3Encryption> encryption) {
+            Optional<S3Encryption> encryption,
+            DownloadResources downloads) {
         this.location = location;
-        this.bucket = new S3Bucket(system, settings, location, region, endpoint, encryption);
+        this.bucket = new S3Bucket(system, settings, location, region, endpoint, encryption, downloads);
         String path = location.getPath().replaceAll("^/+|/+$", "");
         this.prefix = path.isEmpty() ? "" : path + "/";
     }
@@ -60,9 +69,15 @@ public final class S3Store implements SnapshotStore {
             return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name()).prefix(prefix + below))
                     .contents()
                     .limit(MOST_FILES + 1)
-                    .subscribe(it -> names.add(it.key().substring(prefix.length())))
+                    .subscribe(it -> names.add(listed(it).substring(prefix.length())))
                     .thenApply(done -> names);
         }));
+    }
+
+    /** Returns its key. */
+    private String listed(S3Object object) {
+        bucket.cache().listed(bucket.urlOf(object.key()), String.valueOf(object.eTag()));
+        return object.key();
     }
 
     /** Sorts a listing, and fails if it was cut off. */
@@ -86,7 +101,7 @@ public final class S3Store implements SnapshotStore {
                             .startAfter(start + after))
                     .contents()
                     .limit(most)
-                    .subscribe(it -> names.add(it.key().substring(start.length())))
+                    .subscribe(it -> names.add(listed(it).substring(start.length())))
                     .thenApply(done -> names);
         });
     }
@@ -126,10 +141,10 @@ public final class S3Store implements SnapshotStore {
 
     @Override
     public InputStream open(String name) throws IOException {
-        return open(name, null);
+        return open(name, Optional.empty());
     }
 
-    InputStream open(String name, @Nullable String version) throws IOException {
+    InputStream open(String name, Optional<S3Download.Version> version) throws IOException {
         try {
             return new S3Download(bucket, prefix + name, version);
         } catch (IOException e) {
@@ -167,7 +182,38 @@ public final class S3Store implements SnapshotStore {
     }
 
     @Override
+    public FetchBudget fetchBudget() {
+        return bucket.budget();
+    }
+
+    /** S3 answers with success even if it has deleted none, and some stores lack the operation. */
+    @Override
+    public Set<String> tryToDelete(List<String> names) {
+        List<ObjectIdentifier> objects = names.stream()
+                .map(name -> ObjectIdentifier.builder().key(prefix + name).build())
+                .toList();
+        objects.forEach(it -> bucket.cache().forget(bucket.urlOf(it.key())));
+        if (objects.size() < 2) {
+            return Set.of();
+        }
+        try {
+            DeleteObjectsResponse answer = bucket.call(
+                    "s3:DeleteObject",
+                    s3 -> s3.deleteObjects(it -> it.bucket(bucket.name()).delete(all -> all.objects(objects))));
+            Set<String> deleted =
+                    answer.deleted().stream().map(DeletedObject::key).collect(Collectors.toSet());
+            return names.stream()
+                    .filter(name -> deleted.contains(prefix + name))
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            log.debug("cannot delete several files at once: {}", e.getMessage());
+            return Set.of();
+        }
+    }
+
+    @Override
     public void delete(String name) throws IOException {
+        bucket.cache().forget(bucket.urlOf(prefix + name));
         bucket.call(
                 "s3:DeleteObject",
                 s3 -> s3.deleteObject(it -> it.bucket(bucket.name()).key(prefix + name)));

@@ -35,14 +35,12 @@ public final class S3Versions {
     /** The reader of a file checks the rest against its checksum. */
     private static final int COMPARED_BYTES = 64 * 1024;
 
-    private static final int COMPARED_AT_ONCE = 16;
-
     private static final int BATCH = 100;
 
     /** The id that S3 gives to a content in a bucket without versioning. Some stores leave it out. */
     private static final String NO_ID = "null";
 
-    private interface Visitor {
+    interface Visitor {
         /** Returns whether it wants the next one. */
         boolean visit(FileVersion version) throws IOException;
     }
@@ -99,6 +97,11 @@ public final class S3Versions {
         visitPages(request(start, after), visitor::test);
     }
 
+    /** The same for a visitor that may fail. */
+    void scan(String start, String after, Visitor visitor) throws IOException {
+        visitPages(request(start, after), visitor);
+    }
+
     /** The first versions that {@link #visit} would pass on, usually from one short page. */
     public List<FileVersion> firstAfter(String start, String after, int most) throws IOException {
         List<FileVersion> first = new ArrayList<>();
@@ -145,7 +148,8 @@ public final class S3Versions {
     /** The beginning of a content. */
     public byte[] read(FileVersion version, int mostBytes) throws IOException {
         return sender.send(() -> {
-            try (InputStream content = store.open(version.name(), version.id())) {
+            try (InputStream content =
+                    store.open(version.name(), Optional.of(new S3Download.Version(version.id(), version.etag())))) {
                 return content.readNBytes(mostBytes);
             }
         });
@@ -172,19 +176,8 @@ public final class S3Versions {
 
     private Map<FileVersion, String> hashHeads(List<FileVersion> files) throws IOException {
         Map<FileVersion, String> hashes = new HashMap<>();
-        for (int from = 0; from < files.size(); from += COMPARED_AT_ONCE) {
-            List<FileVersion> some = files.subList(from, Math.min(files.size(), from + COMPARED_AT_ONCE));
-            hashes.putAll(sender.send(() -> hashHeadsAtOnce(some)));
-        }
-        return hashes;
-    }
-
-    private Map<FileVersion, String> hashHeadsAtOnce(List<FileVersion> files) throws IOException {
-        List<S3Bucket.Call<String>> calls = files.stream().map(this::hashHead).toList();
-        Map<FileVersion, String> hashes = new HashMap<>();
-        for (int i = 0; i < calls.size(); i++) {
-            hashes.put(files.get(i), calls.get(i).await());
-        }
+        OrderedFetch.forEach(
+                bucket.budget(), files, file -> sender.send(() -> hashHead(file).await()), hashes::put);
         return hashes;
     }
 

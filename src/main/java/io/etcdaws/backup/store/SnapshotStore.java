@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Files by name, in a directory or in an S3 bucket. {@code Snapshots} decides about names and contents.
@@ -16,6 +17,9 @@ import java.util.Optional;
  * <p>All methods block. They fail with an {@link IOException} whose message says what failed and what to do. Thread-safe.
  */
 public interface SnapshotStore extends AutoCloseable {
+    /** The most names for {@link #tryToDelete}. */
+    int DELETED_AT_ONCE = 1000;
+
     /** The names of all files that begin with this prefix, sorted. */
     List<String> list(String prefix) throws IOException;
 
@@ -36,6 +40,17 @@ public interface SnapshotStore extends AutoCloseable {
                 .filter(name -> !name.contains("/") && name.compareTo(after) > 0)
                 .limit(most)
                 .toList();
+    }
+
+    /** The same, but it may take a shortcut. Only the past of a bucket has deleted files that a listing must pass. */
+    default List<String> listAfter(String directory, String after, int most, Shortcut shortcut) throws IOException {
+        return listAfter(directory, after, most);
+    }
+
+    /** Lets a listing skip files that are of no use, because hundreds before them were deleted. */
+    interface Shortcut {
+        /** The text after which useful files can begin again; the name itself if any later file may be of use. */
+        String from(String lastDeleted) throws IOException;
     }
 
     /** How many names to ask {@link #listAfter} for at a time. */
@@ -72,6 +87,11 @@ public interface SnapshotStore extends AutoCloseable {
      */
     InputStream open(String name) throws IOException;
 
+    /** For an {@link OrderedFetch} from this store. */
+    default FetchBudget fetchBudget() {
+        return FetchBudget.small();
+    }
+
     /** Fails unless a file can be opened. In S3, that costs less than a listing. */
     default void tryToRead(String name) throws IOException {
         open(name).close();
@@ -101,6 +121,11 @@ public interface SnapshotStore extends AutoCloseable {
 
     /** Deletes a file, if it exists. */
     void delete(String name) throws IOException;
+
+    /** Deletes several files with one request, if the store can. Returns those that are gone. {@link #delete} tells why another one is not. */
+    default Set<String> tryToDelete(List<String> names) {
+        return Set.of();
+    }
 
     /** For messages: the location as the operator wrote it. */
     @Override

@@ -12,6 +12,12 @@ public final class SnapshotStores {
 
     /** The classes for S3 are only loaded if the store is in a bucket. */
     public static SnapshotStore open(URI location, Settings settings, String likelyRegion, ActorSystem<?> system) {
+        return open(location, settings, likelyRegion, system, DownloadResources.small());
+    }
+
+    /** The same, for a process that may use more for its downloads. */
+    public static SnapshotStore open(
+            URI location, Settings settings, String likelyRegion, ActorSystem<?> system, DownloadResources downloads) {
         return location.getScheme().equals("file")
                 ? new DirectoryStore(Path.of(location.getPath()))
                 : new S3Store(
@@ -20,6 +26,7 @@ public final class SnapshotStores {
                         location,
                         settings.aws().region().orElse(likelyRegion),
                         settings.snapshots().endpoint(),
-                        settings.snapshots().encryption());
+                        settings.snapshots().encryption(),
+                        downloads);
     }
 }

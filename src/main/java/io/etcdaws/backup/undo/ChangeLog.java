@@ -6,6 +6,7 @@ import io.etcdaws.platform.etcd.client.Watch;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Reads the changes of all keys: the recorded ones with their times, and later ones from etcd itself. */
 public record ChangeLog(Optional<ClusterBackup> backup, Scratch scratch, Listener listener) {
@@ -24,12 +25,17 @@ public record ChangeLog(Optional<ClusterBackup> backup, Scratch scratch, Listene
 
     /** Reads what the store has after a revision and up to another one. Returns how far it has come. */
     public long readRecorded(long start, long last) throws IOException {
+        return readRecorded(start, last, OptionalLong.empty());
+    }
+
+    /** The same. With the cluster's present revision, the progress has a total. */
+    long readRecorded(long start, long last, OptionalLong present) throws IOException {
         if (backup.isEmpty()) {
             return start;
         }
-        ChangePortions changes = new ChangePortions(backup.get(), scratch);
+        RecordedChanges changes = new RecordedChanges(backup.get(), scratch, present);
         for (long after = start; ; ) {
-            ChangePortions.End end =
+            RecordedChanges.End end =
                     changes.read(after, last, (change, at) -> listener.changed(change, Optional.of(at)));
             if (end.obstacle().isEmpty()) {
                 return end.revision();

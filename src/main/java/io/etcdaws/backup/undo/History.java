@@ -98,14 +98,13 @@ public final class History {
         if (first.isEmpty()) {
             return OptionalLong.empty();
         }
-        RevisionFinder finder = backup.all()
-                .finder(
-                        backup.cluster(),
-                        Instant.now(),
-                        etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty());
+        Instant now = Instant.now();
+        Optional<Long> present = etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty();
+        RevisionFinder finder = backup.all().finder(backup.cluster(), now, present);
         long start = start(finder, since, first.get().first() - 1);
         backup.changes().suspectBetween(start, Long.MAX_VALUE).forEach(mark -> note(Provenance.describeSuspect(mark)));
-        return OptionalLong.of(log.readRecorded(start, Long.MAX_VALUE));
+        return OptionalLong.of(log.readRecorded(
+                start, Long.MAX_VALUE, present.stream().mapToLong(it -> it).findAny()));
     }
 
     /** The revision after which the list begins. People look here after a refusal, so an unproven time only makes it begin earlier. */

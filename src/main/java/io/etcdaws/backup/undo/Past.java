@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
@@ -113,8 +114,8 @@ public record Past(PastKeys keys, String source) {
             if (!suspect.isEmpty()) {
                 throw new Unusable(Provenance.describeSuspect(suspect.get(0)));
             }
-            ChangePortions.End end =
-                    new ChangePortions(from, scratch).read(after, revision, (change, at) -> keys.add(change));
+            RecordedChanges.End end = new RecordedChanges(from, scratch, OptionalLong.empty())
+                    .read(after, revision, (change, at) -> keys.add(change));
             if (end.revision() < revision) {
                 throw new Unusable(end.obstacle().orElse("no later change is recorded")
                         + " (the last revision that it has before is " + end.revision() + ")");

@@ -94,7 +94,7 @@ public final class Upgrade {
                     "the write-ahead log on this node has requests of the v2 API, and " + target + " panics on them",
                     "clear them before the upgrade; see \"Clear v2 requests from the log\" in docs/upgrades.md");
         } else if (log == Log.UNREADABLE) {
-            fail("the write-ahead log on this node cannot be read", "run this as root");
+            fail("the saved state or the write-ahead log on this node cannot be read", "run this as root");
         }
     }
 

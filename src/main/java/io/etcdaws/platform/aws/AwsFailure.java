@@ -212,6 +212,11 @@ public final class AwsFailure extends RuntimeException {
                 : Optional.empty();
     }
 
+    /** Whether a call of AWS has caused a failure, and may succeed if it is repeated. */
+    public static boolean mayPass(Exception failure) {
+        return failure.getCause() instanceof AwsFailure cause && cause.retryable();
+    }
+
     public boolean retryable() {
         return retryable;
     }

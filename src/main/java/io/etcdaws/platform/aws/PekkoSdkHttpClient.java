@@ -56,7 +56,11 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
     private final PooledHttp http;
 
     public PekkoSdkHttpClient(ActorSystem<?> system, Duration timeout, Network network) {
-        this.http = new PooledHttp(system, timeout, network);
+        this(new PooledHttp(system, timeout, network));
+    }
+
+    PekkoSdkHttpClient(PooledHttp http) {
+        this.http = http;
     }
 
     /** Failures are {@link IOException}s that name the server. */

@@ -2,6 +2,7 @@ package io.etcdaws.platform.aws;
 
 import static software.amazon.awssdk.core.client.config.SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR;
 
+import io.etcdaws.platform.http.PooledHttp;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -16,8 +17,12 @@ public final class SdkTransport {
     private final OffloadedCredentials credentials;
 
     public SdkTransport(ActorSystem<?> system, AwsSettings settings, Duration requestTimeout) {
+        this(system, settings, new PooledHttp(system, requestTimeout, settings.network()));
+    }
+
+    public SdkTransport(ActorSystem<?> system, AwsSettings settings, PooledHttp connections) {
         this.executor = system.executionContext();
-        this.http = new PekkoSdkHttpClient(system, requestTimeout, settings.network());
+        this.http = new PekkoSdkHttpClient(connections);
         this.credentials = new OffloadedCredentials(system, settings);
     }
 

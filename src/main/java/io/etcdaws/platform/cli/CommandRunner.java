@@ -76,6 +76,10 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         command.check(invocation);
         invocation.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
         try (Session session = new Session(invocation, commands, environment, terminal)) {
+            // Periodic mode and the sandbox do not end. Outside a terminal, only a command's own steps are shown.
+            if (terminal.isInteractive() && (command instanceof Query || command instanceof Change)) {
+                session.progress("Working");
+            }
             return command.run(session);
         } catch (CommandFailed e) {
             return Report.NOTHING.failing(e.exitCode(), e.problem());

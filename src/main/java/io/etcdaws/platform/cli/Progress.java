@@ -5,48 +5,30 @@ import io.etcdaws.platform.os.Threads;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** Shows that a long step goes on: with a bar in a terminal, and elsewhere with a line now and then. A short step shows nothing. */
+/** How far a long step has come. Only those from {@link Session#progress} are shown. Thread-safe. */
 public final class Progress {
-    private static final Duration BAR_INTERVAL = Duration.ofMillis(500);
-    private static final Duration LINE_INTERVAL = Duration.ofSeconds(10);
     private static final int BAR_WIDTH = 20;
-    private static final String CLEAR_LINE = "\r\u001b[K";
 
     public interface Step<T, E extends Exception> {
         T run() throws IOException, E;
     }
 
+    private record Measure(LongFunction<String> amount, String unit, OptionalLong total) {}
+
     private final String label;
-    private final PrintStream output;
-    private final boolean terminal;
     private final Supplier<Duration> elapsed = Threads.stopwatch();
-    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private final AtomicLong done = new AtomicLong();
-    private volatile OptionalLong total = OptionalLong.empty();
-    private boolean drawn;
+    private volatile Measure measure = new Measure(Long::toString, "", OptionalLong.empty());
+    private volatile boolean over;
 
-    public Progress(String label, PrintStream output, boolean terminal) {
+    public Progress(String label) {
         this.label = label;
-        this.output = output;
-        this.terminal = terminal;
-    }
-
-    /** Shows it from now on, until the step ends. */
-    public Progress start() {
-        Threads.start("progress", () -> {
-            while (!Threads.endsWithin(over, terminal ? BAR_INTERVAL : LINE_INTERVAL)) {
-                show();
-            }
-            return this;
-        });
-        return this;
     }
 
     public <T, E extends Exception> T during(Step<T, E> step) throws IOException, E {
@@ -57,14 +39,24 @@ public final class Progress {
         }
     }
 
+    /** Says what {@link #advance} counts, such as "files". */
+    public Progress counting(String things, OptionalLong total) {
+        measure = new Measure(Long::toString, " " + things, total);
+        return this;
+    }
+
+    public void advance(long count) {
+        done.addAndGet(count);
+    }
+
     /** The step ends when the stream is closed. */
     public InputStream reading(InputStream stream, OptionalLong bytes) {
-        total = bytes;
+        measure = new Measure(Describe::megabytes, "", bytes);
         return new FilterInputStream(stream) {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
                 int count = in.read(into, from, length);
-                done.addAndGet(Math.max(0, count));
+                advance(Math.max(0, count));
                 return count;
             }
 
@@ -76,34 +68,30 @@ public final class Progress {
         };
     }
 
-    synchronized void show() {
-        if (over.isDone()) {
-            return;
-        }
-        String line = label + ": " + amount() + elapsed.get().toSeconds() + " s";
-        output.print(terminal ? CLEAR_LINE + bar() + line : line + "\n");
-        output.flush();
-        drawn = terminal;
+    public void end() {
+        over = true;
     }
 
-    private String amount() {
-        String of = total.isPresent() ? " of " + Describe.megabytes(total.getAsLong()) : "";
-        return done.get() == 0 ? "" : Describe.megabytes(done.get()) + of + ", ";
+    boolean isOver() {
+        return over;
     }
 
-    private String bar() {
+    String line() {
+        Measure now = measure;
+        String of = now.total().isPresent()
+                ? " of " + now.amount().apply(now.total().getAsLong())
+                : "";
+        String amount = done.get() == 0 && of.isEmpty() ? "" : now.amount().apply(done.get()) + of + now.unit() + ", ";
+        return label + ": " + amount + elapsed.get().toSeconds() + " s";
+    }
+
+    /** Empty without a total. */
+    String bar() {
+        OptionalLong total = measure.total();
         if (total.isEmpty()) {
             return "";
         }
         int filled = (int) Math.min(BAR_WIDTH, BAR_WIDTH * done.get() / Math.max(1, total.getAsLong()));
         return "[" + "#".repeat(filled) + " ".repeat(BAR_WIDTH - filled) + "] ";
-    }
-
-    public synchronized void end() {
-        over.complete(true);
-        if (drawn) {
-            output.print(CLEAR_LINE);
-            output.flush();
-        }
     }
 }

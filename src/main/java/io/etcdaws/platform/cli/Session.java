@@ -31,6 +31,7 @@ public final class Session implements AutoCloseable {
     private final CommandTree commands;
     private final Map<String, String> environment;
     private final Terminal terminal;
+    private final ProgressDisplay display;
     private final Deque<Closeable> opened = new ConcurrentLinkedDeque<>();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable Settings settings;
@@ -41,7 +42,9 @@ public final class Session implements AutoCloseable {
         this.invocation = invocation;
         this.commands = commands;
         this.environment = environment;
-        this.terminal = terminal;
+        this.display = new ProgressDisplay(terminal, invocation.output());
+        this.terminal = display.sharedTerminal();
+        opened.push(display::close);
     }
 
     /** For a command without options that runs inside periodic mode. It shares the settings and the actor system, and prints nothing. */
@@ -130,7 +133,7 @@ public final class Session implements AutoCloseable {
 
     /** Shows that a step goes on, until it ends. */
     public Progress progress(String label) {
-        return new Progress(label, terminal.errors(), terminal.isInteractive()).start();
+        return display.begin(label);
     }
 
     /** Asks a question that has the answers yes and no. */
@@ -143,6 +146,7 @@ public final class Session implements AutoCloseable {
                         () -> new CommandFailed(
                                 ExitCode.CONFIGURATION,
                                 "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed"));
+        display.answered();
         return answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?");
     }
 

@@ -257,13 +257,13 @@ public final class EtcdData implements ReplaceableData {
     }
 
     /** Whether the latest state that etcd has saved holds keys of the v2 API, which only releases before 3.6 read. A kill can leave an empty file. */
-    public boolean hasV2Keys() {
+    public boolean hasV2Keys() throws IOException {
         try (Stream<Path> states = Files.list(member.resolve("snap"))) {
             Optional<Path> latest = states.filter(file ->
                             file.toString().endsWith(".snap") && file.toFile().length() > 0)
                     .max(Comparator.naturalOrder());
             return latest.isPresent() && contains(latest.get(), "\"Path\":\"/1/");
-        } catch (IOException e) {
+        } catch (NoSuchFileException e) {
             return false;
         }
     }

@@ -59,6 +59,11 @@ public record MemberSnapshot(
         return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota, usersVersion);
     }
 
+    /** The same, read through another stream. */
+    public MemberSnapshot withData(InputStream other) {
+        return new MemberSnapshot(cluster, from, members, version, revision, other, times, quota, usersVersion);
+    }
+
     public MemberSnapshot withQuota(OptionalLong bytes) {
         return new MemberSnapshot(cluster, from, members, version, revision, data, times, bytes, usersVersion);
     }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +41,7 @@ public final class PooledHttp {
     private final ActorSystem<?> system;
     private final Duration timeout;
     private final Network network;
+    private final OptionalInt connections;
     private final Http http;
     private final HttpsConnectionContext tls;
     private final LoggingAdapter log;
@@ -54,6 +56,12 @@ public final class PooledHttp {
     }
 
     public PooledHttp(ActorSystem<?> system, Duration timeout, Network network) {
+        this(system, timeout, network, OptionalInt.empty());
+    }
+
+    /** The same with more connections to each server than the configuration allows. They are opened as they are needed. */
+    public PooledHttp(ActorSystem<?> system, Duration timeout, Network network, OptionalInt connections) {
+        this.connections = connections;
         this.system = system;
         this.timeout = timeout;
         this.network = network;
@@ -70,6 +78,8 @@ public final class PooledHttp {
                         .withConnectingTimeout(timeout)
                         // A silent server must not block the pool.
                         .withIdleTimeout(timeout.plus(IDLE_MARGIN)))
+                .withMaxConnections(connections.orElse(defaults.getMaxConnections()))
+                .withMaxOpenRequests(Math.max(defaults.getMaxOpenRequests(), 2 * connections.orElse(0)))
                 // The callers retry.
                 .withMaxRetries(0)
                 .withBaseConnectionBackoff(Duration.ZERO)

@@ -8,6 +8,7 @@ import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
 import io.etcdaws.backup.recovery.SessionAccess;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.SnapshotStores;
 import io.etcdaws.health.HealthCollector;
 import io.etcdaws.health.rules.PeriodicState;
@@ -43,6 +44,7 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
+import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import java.net.InetSocketAddress;
@@ -145,6 +147,7 @@ final class PeriodicAssembly implements Jobs.Reports {
         etcd = self ->
                 client.probe(settings.etcd().endpoint(self), settings.etcd().probeTimeout());
         metrics.policy(settings.policy());
+        DownloadCache downloads = DownloadCache.in(ScratchDirectory.ON_DISK);
         Jobs.Parts parts = new Jobs.Parts(
                 settings,
                 client,
@@ -157,7 +160,8 @@ final class PeriodicAssembly implements Jobs.Reports {
                         client,
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
-                () -> new SessionAccess(Session.within(system, settings, new RestoreCommand(), Commands.ALL)),
+                () -> new SessionAccess(
+                        Session.within(system, settings, new RestoreCommand(), Commands.ALL), downloads),
                 new DatabaseDirectory(settings.dataDirectory().path()),
                 new WitnessFile(settings.peersFile().path()),
                 settings.dataDirectory().data()::keepVerdict,

@@ -23,6 +23,8 @@ import java.net.URLDecoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,7 +34,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.util.ByteString;
@@ -48,6 +52,7 @@ final class AgedBucket implements AutoCloseable {
 
     static final String URL = "s3://bucket/etcd";
 
+    private static final String ETAG = "<ETag>\"e\"</ETag>";
     private static final long NEWEST_SNAPSHOT = 100_000_000;
     private static final Duration UNTIL_PRUNING = Duration.ofSeconds(10);
 
@@ -60,7 +65,17 @@ final class AgedBucket implements AutoCloseable {
     /** Counts the listings of versions, and the reads of a version. */
     final AtomicInteger requestsForVersions = new AtomicInteger();
 
-    /** Is asked for each of those requests. */
+    /** The names of the files that were downloaded, and of those that were deleted, in their order. */
+    final List<String> downloaded = Collections.synchronizedList(new ArrayList<>());
+
+    final List<String> pruned = Collections.synchronizedList(new ArrayList<>());
+    final AtomicInteger listings = new AtomicInteger();
+    final AtomicInteger deletions = new AtomicInteger();
+    volatile boolean wasPruned = true;
+    volatile boolean hasDeleteObjects = true;
+    volatile Predicate<String> isLocked = name -> false;
+
+    /** Is asked for each request for versions. */
     volatile Supplier<Optional<Fault>> fault = Optional::empty;
 
     volatile boolean hasDamagedNewestDescription;
@@ -155,7 +170,7 @@ final class AgedBucket implements AutoCloseable {
                 + ((revisionOf(file) - first - (file < changeFiles ? 1 : 0)) / filesPerSnapshot + 1) * filesPerSnapshot;
         long pruning = replacing + Duration.ofDays(1).dividedBy(perFile);
         return Optional.ofNullable(deleted.get(file))
-                .or(() -> pruning <= NEWEST_SNAPSHOT
+                .or(() -> wasPruned && pruning <= NEWEST_SNAPSHOT
                         ? Optional.of(timeOf(pruning).plus(UNTIL_PRUNING))
                         : Optional.empty());
     }
@@ -196,15 +211,62 @@ final class AgedBucket implements AutoCloseable {
         int file = firstFrom(name);
         if (failure.isPresent()) {
             refuse(request, failure.get());
+        } else if (query.containsKey("uploads")) {
+            send(
+                    request,
+                    200,
+                    element("InitiateMultipartUploadResult", element("UploadId", 1))
+                            .getBytes(UTF_8));
+        } else if (query.containsKey("uploadId")) {
+            send(request, 204, new byte[0]);
+        } else if (query.containsKey("delete")) {
+            deleteObjects(request);
+        } else if (request.getRequestMethod().equals("DELETE")) {
+            deletions.incrementAndGet();
+            if (delete(name)) {
+                send(request, 204, new byte[0]);
+            } else {
+                refuse(request, new Fault(403, "AccessDenied"));
+            }
         } else if (name.isEmpty()) {
+            listings.incrementAndGet();
             send(request, 200, list(query).getBytes(UTF_8));
         } else if (file < files
                 && nameOf(file).equals(name)
                 && (query.containsKey("versionId") || ended(file).isEmpty())) {
+            downloaded.add(name);
             send(request, 200, contentOf(file));
         } else {
             refuse(request, new Fault(404, "NoSuchKey"));
         }
+    }
+
+    /** A key that is refused does not keep the others, and does not change the status. */
+    private void deleteObjects(HttpExchange request) throws IOException {
+        deletions.incrementAndGet();
+        String keys = new String(request.getRequestBody().readAllBytes(), UTF_8);
+        if (!hasDeleteObjects) {
+            refuse(request, new Fault(501, "NotImplemented"));
+            return;
+        }
+        StringBuilder results = new StringBuilder();
+        Pattern.compile("<Key>(.*?)</Key>")
+                .matcher(keys)
+                .results()
+                .forEach(key -> results.append(
+                        delete(key.group(1))
+                                ? element("Deleted", key.group())
+                                : element("Error", key.group() + element("Code", "AccessDenied"))));
+        send(request, 200, element("DeleteResult", results).getBytes(UTF_8));
+    }
+
+    private boolean delete(String name) {
+        if (isLocked.test(name)) {
+            return false;
+        }
+        deleted.put(firstFrom(name), END);
+        pruned.add(name);
+        return true;
     }
 
     /** On a busy machine, the client sends copies of a request, with one attempt each. They must not change the count. */
@@ -220,7 +282,7 @@ final class AgedBucket implements AutoCloseable {
     private static void send(HttpExchange request, int status, byte[] body) throws IOException {
         try (request) {
             request.getResponseHeaders().add("ETag", "\"e\"");
-            request.sendResponseHeaders(status, body.length);
+            request.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
             request.getResponseBody().write(body);
         }
     }
@@ -246,7 +308,7 @@ final class AgedBucket implements AutoCloseable {
                 page.append(element("CommonPrefixes", element("Prefix", directory)));
                 file = firstFrom(directory + Character.MAX_VALUE) - 1;
             } else {
-                page.append(ofVersions ? versionsOf(file, name) : element("Contents", element("Key", name)));
+                page.append(ofVersions ? versionsOf(file, name) : element("Contents", element("Key", name) + ETAG));
             }
             room -= ended(file).isPresent() ? 2 : 1;
         }
@@ -261,7 +323,7 @@ final class AgedBucket implements AutoCloseable {
         Optional<Instant> ended = ended(file);
         return ended.map(it -> element("DeleteMarker", entry(name, "marker", it, true)))
                         .orElse("")
-                + element("Version", entry(name, "content", written(file), ended.isEmpty()));
+                + element("Version", entry(name, "content", written(file), ended.isEmpty()) + ETAG);
     }
 
     private static String entry(String name, String id, Instant at, boolean isLatest) {

@@ -122,7 +122,8 @@ enum BackupCase {
             case NEWEST_IS_SUSPECT -> Files.createFile(store.resolve("etcd/c1/suspect-2026-01-01T122000Z.txt"));
             case CHANGES_FROM_26_ARE_DAMAGED ->
                 Files.writeString(store.resolve("@changes/etcd/c1/" + fileFrom(Samples.CLUSTER, 26, false)), "damaged");
-            case CHANGES_FROM_21_ARE_MISSING -> changes.delete(fileFrom(Samples.CLUSTER, 21, false));
+            case CHANGES_FROM_21_ARE_MISSING ->
+                changes.delete(List.of(fileFrom(Samples.CLUSTER, 21, false)), any -> {});
             case CHANGES_FROM_26_ARE_A_GAP -> gap(changes, 26);
             case CHANGES_FROM_23_ARE_SUSPECT ->
                 changes.markSuspect(fileFrom(Samples.CLUSTER, 26, false).from(23));
@@ -138,7 +139,7 @@ enum BackupCase {
     }
 
     private static void gap(ChangeFiles changes, long first) throws IOException {
-        changes.delete(fileFrom(Samples.CLUSTER, first, false));
+        changes.delete(List.of(fileFrom(Samples.CLUSTER, first, false)), any -> {});
         changes.writeGap(fileFrom(Samples.CLUSTER, first, true), "etcd had compacted them");
     }
 

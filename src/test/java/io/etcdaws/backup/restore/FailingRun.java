@@ -132,7 +132,7 @@ final class FailingRun implements AutoCloseable {
     private static void deleteChangesAfter(long revision, Snapshots files) throws IOException {
         ChangeFiles changes = files.changesOf(Samples.CLUSTER);
         changes.visitAfter(revision, file -> {
-            changes.delete(file);
+            changes.delete(List.of(file), any -> {});
             return true;
         });
     }

@@ -266,7 +266,7 @@ class FakePorts
 
     @Override
     public Progress progress(String label) {
-        return new Progress(label, System.err, false);
+        return new Progress(label);
     }
 
     @Override

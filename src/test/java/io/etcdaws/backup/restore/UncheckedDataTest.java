@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The backup leads to revision 30. This node's own data cannot be checked, because etcdutl is killed or the disk fails. */
 class UncheckedDataTest {
@@ -102,6 +105,29 @@ class UncheckedDataTest {
         Path database = MemberFiles.in(node.directory).database();
         Files.delete(database);
         Files.createSymbolicLink(database, Path.of("db"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 35", "1, 30"})
+    void newerDataWithoutItsLogIsNotPassedOverAndEachAdviceGivesWhatItSays(int advice, long revision) throws Exception {
+        FailingNode node = nodeAt(35);
+        ScratchDirectory.deleteTree(node.directory.resolve("member/wal"));
+
+        CommandFailed refusal = assertThrows(CommandFailed.class, () -> node.restore(LATEST));
+        assertTrue(refusal.problem().text().matches(".*revision 35.*its cluster is unknown.*"), refusal::toString);
+        node.restore((RestoreCall) refusal.problem().fix().commands().get(advice));
+
+        node.assertServes(revision);
+    }
+
+    @Test
+    void olderDataWithoutItsLogIsNoReasonToRefuse() throws Exception {
+        FailingNode node = nodeAt(22);
+        ScratchDirectory.deleteTree(node.directory.resolve("member/wal"));
+
+        node.restore(LATEST);
+
+        node.assertServes(30);
     }
 
     @Test

@@ -64,7 +64,7 @@ class ChangeFilesTest {
     void aNotedFileThatHasVanishedDoesNotCount() throws IOException {
         write(2);
         write(3);
-        files.delete(of(3));
+        files.delete(List.of(of(3)), any -> {});
 
         assertEquals(List.of(2L), recentAfter(1));
     }

@@ -23,6 +23,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -172,6 +173,47 @@ class SharedLocationTest {
 
         assertEquals(List.of(own), catalog.readable().stream().map(Snapshot::id).toList());
         assertEquals(List.of(), catalog.unreadable());
+    }
+
+    private static IOException throttled() {
+        return new IOException("HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", true, null));
+    }
+
+    @Test
+    void aUrlDoesNotMeanBothClustersIfTheStoreHidesTheKeyOfOne() throws IOException {
+        save(MAIN, T0, 5);
+        save(EVENTS, T0.plusSeconds(60), 9);
+        FaultyStore store = new FaultyStore(location);
+        store.open = name -> {
+            if (name.contains("/e1/")) {
+                throw throttled();
+            }
+        };
+
+        assertThrows(IOException.class, () -> new StoredGroup(store, "etcd").narrowedTo("main"));
+    }
+
+    @Test
+    void aStoreThatDoesNotAnswerADrillLeavesNoNoteAgainstTheSnapshot() throws IOException {
+        Snapshot snapshot = of("main").find(save(MAIN, T0, 5)).orElseThrow();
+        Drill failing = (all, drilled, seen) -> {
+            throw throttled();
+        };
+
+        assertThrows(IOException.class, () -> of("main").drill(snapshot, failing, seen("main")));
+
+        assertEquals(Optional.empty(), of("main").failedDrill());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "file/below"})
+    void aFileInThePlaceOfTheLocationIsNoEmptyBackup(String path) throws IOException {
+        Files.createFile(location.resolve("file"));
+        Snapshots snapshots = Snapshots.of(new DirectoryStore(location.resolve(path)), "etcd");
+
+        IOException failure = assertThrows(IOException.class, snapshots::catalog);
+
+        assertTrue(String.valueOf(failure.getMessage()).endsWith("/file is not a directory"), failure::toString);
     }
 
     @Test

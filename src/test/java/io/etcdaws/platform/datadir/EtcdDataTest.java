@@ -3,6 +3,7 @@ package io.etcdaws.platform.datadir;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
@@ -191,6 +192,10 @@ final class EtcdDataTest {
 
         Files.writeString(states.resolve("0000000000000002-000000000000000a.snap"), "{\"Path\":\"/1\"}");
         assertFalse(data.hasV2Keys());
+
+        Files.createFile(
+                Files.createDirectory(states.resolve("unreadable.snap")).resolve("file"));
+        assertThrows(IOException.class, data::hasV2Keys);
     }
 
     @Test

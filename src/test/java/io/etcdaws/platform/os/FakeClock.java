@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** A clock that a sleep moves forward at once. Threads and other waits are real. */
+/** A clock that a sleep moves forward at once. Threads and other waits are real, and a new thread has the same clock. */
 public final class FakeClock extends Threads.OfMachine implements InstantSource {
-    public Instant now = Instant.now();
+    public volatile Instant now = Instant.now();
 
     /** Runs work whose sleeps use this clock. */
     public <T, E extends Exception> T run(Retry.Attempt<T, E> work) throws E {
@@ -19,12 +19,22 @@ public final class FakeClock extends Threads.OfMachine implements InstantSource 
     }
 
     @Override
+    public Runnable start(String name, Runnable work) {
+        return super.start(
+                name,
+                () -> run(() -> {
+                    work.run();
+                    return this;
+                }));
+    }
+
+    @Override
     public Instant instant() {
         return now;
     }
 
     @Override
-    public void sleep(Duration time) {
+    public synchronized void sleep(Duration time) {
         now = now.plus(time);
     }
 

@@ -40,8 +40,6 @@ import io.etcdaws.simulation.etcd.EtcdStream;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +62,6 @@ abstract class SimulatedPorts
                 RestorePorts.Operator {
     final Simulation world;
     final SimulatedInstance machine;
-    private final PrintStream terminal = new PrintStream(OutputStream.nullOutputStream());
     private @Nullable Program observer;
 
     SimulatedPorts(Simulation world, SimulatedInstance machine) {
@@ -145,7 +142,7 @@ abstract class SimulatedPorts
 
     @Override
     public Progress progress(String label) {
-        return new Progress(label, terminal, false);
+        return new Progress(label);
     }
 
     @Override

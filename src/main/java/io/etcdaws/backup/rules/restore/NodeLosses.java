@@ -41,6 +41,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
         return Stream.of(
                         silentMajority(seen).stream(),
                         outOfReach(data),
+                        unidentified(data),
                         unread(data),
                         outside(ranking.intent(), ranking.inventory().all(Finding.Outsider.class), data),
                         corrupt(data))
@@ -59,6 +60,25 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                 .filter(it -> !ranking.inventory().isSuspect(it))
                 .limit(1)
                 .map(it -> new Loss(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
+    }
+
+    /** Only etcd's log says which cluster a database is of. Each restore raises the revision, so a higher one suggests later changes. */
+    private Stream<Loss> unidentified(Candidate data) {
+        Inventory inventory = ranking.inventory();
+        return ranking.all().stream()
+                .filter(it -> wantsLatest() && it.kind() == Kind.DATABASE && !inventory.isSuspect(it))
+                .filter(it -> it.version().cluster().isEmpty()
+                        && it.version().revision() > data.version().revision())
+                .limit(1)
+                .map(it -> new Loss(
+                        Need.ACCEPTED_LOSS,
+                        it + " may have later changes, but its log is missing or damaged, so its cluster is unknown",
+                        Fix.of(
+                                "if it is the data of this cluster, run",
+                                ranking.intent()
+                                        .terms()
+                                        .again(inventory.group())
+                                        .withData(it.name(), Moment.LATEST))));
     }
 
     private Stream<Loss> unread(Candidate data) {

@@ -2,17 +2,19 @@ package io.etcdaws.backup.undo;
 
 import io.etcdaws.backup.changes.ChangeListener;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Reads recorded changes a portion at a time, so that a day of them does not fill the disk. */
-record ChangePortions(ClusterBackup backup, Scratch scratch) {
-    private static final long PORTION_REVISIONS = 20_000;
-
+/**
+ * Reads recorded changes as their files arrive.
+ *
+ * @param present the cluster's revision, if it is known. It shows how many changes are left
+ */
+record RecordedChanges(ClusterBackup backup, Scratch scratch, OptionalLong present) {
     interface Listener {
         void changed(KeyChange change, Instant at) throws IOException;
     }
@@ -26,24 +28,14 @@ record ChangePortions(ClusterBackup backup, Scratch scratch) {
 
     /** Passes on the changes after a revision, up to the last one or to an obstacle. */
     End read(long after, long last, Listener listener) throws IOException {
-        long reached = after;
-        while (reached < last) {
-            long wanted = reached + Math.min(PORTION_REVISIONS, last - reached);
-            FetchedChanges portion = fetch(reached, Moment.atRevision(wanted));
-            portion.read(reached, dated(listener));
-            reached = portion.revision();
-            if (reached < wanted) {
-                return new End(reached, portion.stop().map(FetchedChanges.Stop::why));
-            }
+        if (after >= last) {
+            return new End(after, Optional.empty());
         }
-        return new End(reached, Optional.empty());
-    }
-
-    /** They can be read until the next fetch. */
-    private FetchedChanges fetch(long after, Moment until) throws IOException {
         scratch.clear();
         scratch.requireSpace(0);
-        return backup.all().fetchChanges(backup.cluster(), after, until, Long.MAX_VALUE, scratch.directory());
+        FetchedChanges read = backup.all()
+                .passOnChanges(backup.cluster(), after, last, present, scratch.directory(), dated(listener));
+        return new End(read.revision(), read.stop().map(FetchedChanges.Stop::why));
     }
 
     private static ChangeListener dated(Listener listener) {
