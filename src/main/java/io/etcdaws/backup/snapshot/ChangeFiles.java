@@ -223,15 +223,19 @@ public final class ChangeFiles {
                 .toList();
     }
 
-    /** Deletes up to {@link SnapshotStore#DELETED_AT_ONCE} files, and passes each on. It fails at the first one that the store keeps. */
+    /**
+     * Deletes up to {@link SnapshotStore#DELETED_AT_ONCE} files, and passes on each that is gone. It fails at the first one that the store
+     * keeps.
+     */
     public void delete(List<ChangeFile> files, Consumer<ChangeFile> deleted) throws IOException {
         Set<String> gone =
                 store.tryToDelete(files.stream().map(file -> directory + file).toList());
+        files.stream().filter(file -> gone.contains(directory + file)).forEach(deleted);
         for (ChangeFile file : files) {
             if (!gone.contains(directory + file)) {
                 store.delete(directory + file);
+                deleted.accept(file);
             }
-            deleted.accept(file);
         }
     }
 

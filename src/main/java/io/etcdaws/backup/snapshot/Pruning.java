@@ -163,7 +163,7 @@ public final class Pruning {
         void applyToReleased() throws IOException {
             action.apply(files, released, file -> {
                 count++;
-                lastRevision = file.last();
+                lastRevision = Math.max(lastRevision, file.last());
                 doneFile.run();
             });
             released.clear();

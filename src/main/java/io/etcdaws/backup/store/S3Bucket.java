@@ -167,8 +167,9 @@ final class S3Bucket implements AutoCloseable {
     private S3AsyncClientBuilder builder(String in, RetryStrategy retries) {
         S3AsyncClientBuilder builder = transport
                 .configure(S3AsyncClient.builder(), in)
-                .overrideConfiguration(
-                        override -> override.retryStrategy(retries).addExecutionInterceptor(new Pacer(budget())))
+                .overrideConfiguration(override -> override.retryStrategy(retries)
+                        .addExecutionInterceptor(new Pacer(budget()))
+                        .addExecutionInterceptor(new ListingCheck()))
                 // Compatible stores do not know the checksums that the SDK would add. Uploads bring their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);

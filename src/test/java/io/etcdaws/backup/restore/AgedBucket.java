@@ -312,9 +312,9 @@ final class AgedBucket implements AutoCloseable {
             }
             room -= ended(file).isPresent() ? 2 : 1;
         }
+        page.append(element("IsTruncated", file < end));
         if (file < end) {
-            page.append(element("IsTruncated", true))
-                    .append(element(ofVersions ? "NextKeyMarker" : "NextContinuationToken", nameOf(file - 1)));
+            page.append(element(ofVersions ? "NextKeyMarker" : "NextContinuationToken", nameOf(file - 1)));
         }
         return element(ofVersions ? "ListVersionsResult" : "ListBucketResult", page);
     }

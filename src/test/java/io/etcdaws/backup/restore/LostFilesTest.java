@@ -248,7 +248,7 @@ class LostFilesTest {
 
         advisedAsOf("snapshot list", ExitCode.DONE);
 
-        assertEquals(forOwnBackup, bucket.requestsForVersions.get());
+        assertEquals(forOwnBackup - 1, bucket.requestsForVersions.get(), "the command has the description already");
     }
 
     @Test

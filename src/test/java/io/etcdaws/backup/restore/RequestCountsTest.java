@@ -49,6 +49,7 @@ class RequestCountsTest {
     Path directory = Path.of("unset");
 
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<Pruning.Changes> deleted = new ArrayList<>();
     private final CommandLines lines = new CommandLines();
 
     @BeforeAll
@@ -177,13 +178,12 @@ class RequestCountsTest {
     }
 
     /** The retention shrinks from a day to an hour. */
-    private List<Pruning.Changes> prune(AgedBucket bucket) throws IOException {
-        List<Pruning.Changes> deleted = new ArrayList<>();
+    private void prune(AgedBucket bucket) throws IOException {
         new Pruning(Snapshots.of(storeOf(bucket), "etcd"), Duration.ofHours(1), END).delete(id -> {}, deleted::add);
-        return deleted;
     }
 
-    private static void assertOldestFirst(AgedBucket bucket, int files) {
+    private void assertOldestFirst(AgedBucket bucket, int files) {
+        assertEquals(files, deleted.get(0).files());
         assertEquals(files, bucket.pruned.size());
         assertEquals(bucket.pruned.stream().sorted().toList(), bucket.pruned);
     }
@@ -192,7 +192,7 @@ class RequestCountsTest {
     void pruningDeletesAThousandFilesWithOneRequest() throws IOException {
         AgedBucket bucket = bucket(Duration.ofHours(4), Duration.ofSeconds(5), 0);
 
-        assertEquals(2160, prune(bucket).get(0).files());
+        prune(bucket);
 
         assertOldestFirst(bucket, 2160);
         assertEquals(3, bucket.deletions.get());
@@ -203,7 +203,7 @@ class RequestCountsTest {
         AgedBucket bucket = bucket(Duration.ofHours(4), Duration.ofMinutes(5), 0);
         bucket.hasDeleteObjects = false;
 
-        assertEquals(36, prune(bucket).get(0).files());
+        prune(bucket);
 
         assertOldestFirst(bucket, 36);
     }

@@ -112,7 +112,7 @@ class RestoreRequestsTest {
         for (int left = Integer.parseInt(parameter(request, "max-keys", "1000")); left > 0; left--) {
             String key = BUCKET.files.higherKey(after);
             if (key == null || !key.startsWith(prefix)) {
-                return xml(200, page + "</ListBucketResult>");
+                return xml(200, page + "<IsTruncated>false</IsTruncated></ListBucketResult>");
             }
             String common = request.target().contains("delimiter=")
                     ? key.substring(0, key.indexOf('/', prefix.length()) + 1)

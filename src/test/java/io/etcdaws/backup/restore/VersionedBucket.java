@@ -56,7 +56,9 @@ final class VersionedBucket implements AutoCloseable {
                     200, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
         }
         if (query.containsKey("versions")) {
-            return ScriptedServer.xml(200, "<ListVersionsResult>" + list(query) + "</ListVersionsResult>");
+            return ScriptedServer.xml(
+                    200,
+                    "<ListVersionsResult><IsTruncated>false</IsTruncated>" + list(query) + "</ListVersionsResult>");
         }
         String content = files.getOrDefault(target.getPath().substring("/bucket/".length()), "");
         return ScriptedServer.http(

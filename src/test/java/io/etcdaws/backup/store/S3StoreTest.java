@@ -227,6 +227,17 @@ class S3StoreTest {
         assertEquals(questions, requests("HeadBucket").size());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<html><body>Maintenance</body></html>"})
+    void anAnswerThatIsNoListingIsNoEmptyBucket(String body) {
+        fail("List", 20, xml(200, body));
+        fail("Get", 20, xml(200, body));
+
+        assertSays(() -> store.listAfter("", "", 10), "is not a listing");
+        assertSays(() -> store.directories(""), "is not a listing");
+        assertSays(() -> store.versions().orElseThrow().visit("", "", any -> true), "is not a listing");
+    }
+
     @Test
     void refusesAnEndlessList() {
         String page = "<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>"

@@ -52,7 +52,7 @@ class PromptBackupIT extends RecordingTest {
 
     private static ScriptedServer.Answer refuseUploads(ScriptedServer.Request request) {
         return request.method().equals("GET")
-                ? ScriptedServer.xml(200, "<ListBucketResult/>")
+                ? ScriptedServer.xml(200, "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
                 : ScriptedServer.xml(503, "<Error><Code>ServiceUnavailable</Code></Error>");
     }
 

@@ -84,7 +84,8 @@ class SnapshotIT extends WholeProgramTest {
         Iterator<Integer> answers = List.of(503, 500, 200).iterator();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            byte[] nothing = "<ListBucketResult/>".getBytes(StandardCharsets.UTF_8);
+            byte[] nothing = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"
+                    .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(answers.next(), nothing.length);
             exchange.getResponseBody().write(nothing);
             exchange.close();

@@ -50,8 +50,10 @@ class EtcdsOwnOptionsIT extends WholeProgramTest {
 
     @Test
     void aDataDirectoryThatOnlyEtcdCanSeeNeverRemovesTheMember() {
-        LabNode node = groupOf(3).serving().node(0);
+        LabGroup group = groupOf(3).serving();
+        LabNode node = group.node(0);
         node.killEtcd();
+        LabGroup.awaitHealthy(List.of(group.node(1), group.node(2)));
         String unseen = directory.resolve("unseen").toString();
 
         String plan = node.with("ETCD_DATA_DIR", unseen).run("plan").succeeded();

@@ -33,7 +33,8 @@ class CompanyNetworkIT extends WholeProgramTest {
             secure.on(
                             "POST /",
                             StsAnswers.webIdentity("ASIAOFSTS", Instant.now().plusSeconds(3600)))
-                    .otherwise(ScriptedServer.xml(200, "<ListBucketResult/>"));
+                    .otherwise(ScriptedServer.xml(
+                            200, "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"));
             URI metadata = URI.create(node.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT"));
             String apis = "http://aws.test:"
                     + URI.create(node.variable("AWS_ENDPOINT_URL")).getPort();
