@@ -1,6 +1,5 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -69,10 +68,6 @@ public final class Restoring {
     // What every node does while a snapshot is restored.
 
     static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
-        Optional<ClusterTag> completed = RestoredClusterLoss.completedTag(observation);
-        if (completed.isPresent()) {
-            return completeTag(completed.get(), observation, policy);
-        }
         Optional<ClusterTag> tag = observation.tag();
         Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
@@ -100,16 +95,6 @@ public final class Restoring {
                 .or(() -> keepNewerData(tag.get(), observation, policy))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
-    }
-
-    /** The tag must not delay a start of etcd, which may bring the quorum back. */
-    private static Optional<Decision> completeTag(ClusterTag completed, Observation observation, Policy policy) {
-        if (policy.periodic().isEmpty() || observation.tagRefusal().isPresent()) {
-            return Optional.empty();
-        }
-        String why = "the restore has finished, because cluster " + completed.cluster()
-                + " has served before it lost its quorum";
-        return Optional.of(new WriteTag(completed, reason(why, observation)));
     }
 
     /** The alarm CORRUPT does not make a cluster lost. A restored cluster may have that alarm, too, from its snapshot. */

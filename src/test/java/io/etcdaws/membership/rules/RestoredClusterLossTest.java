@@ -2,12 +2,10 @@ package io.etcdaws.membership.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -23,34 +21,30 @@ class RestoredClusterLossTest {
                 .tag(TAG);
     }
 
-    private static void assertCompletesTag(Scene scene) {
+    private static void assertRestoreIsOver(Scene scene) {
         assertEquals(
-                "c1 replaces c0",
-                assertInstanceOf(Decision.WriteTag.class, scene.decide()).tag().toString());
+                Optional.of("c1 replaces c0"),
+                RestoredClusterLoss.completedTag(scene.observation()).map(Object::toString));
+        assertEquals(Optional.empty(), UnfinishedRestore.in(scene.observation()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b", "c"})
-    void eachNodeCompletesTheTagAndNoLongerAdvisesTheRestoreOfThePast(String self) {
-        Scene scene = withoutQuorum(self);
-
-        assertCompletesTag(scene);
-        assertEquals(Optional.empty(), UnfinishedRestore.in(scene.observation()));
+    void noNodeAdvisesTheRestoreOfThePastAnyMore(String self) {
+        assertRestoreIsOver(withoutQuorum(self));
     }
 
     @Test
     void theDataOfAMemberThatHasJoinedIsProofEnough() {
-        assertCompletesTag(
+        assertRestoreIsOver(
                 Scene.running("b", "b not-serving").data("member 2 of c1").tag(TAG));
     }
 
     @Test
-    void theTagDoesNotDelayAStartOfEtcd() {
-        Scene once = withoutQuorum("b").data("member 2 of c1").once();
-        Scene refused = withoutQuorum("b").data("member 2 of c1").set("tag-refused", "1s");
+    void aMemberStartsWithItsDataAlthoughTheTagNamesTheRestore() {
+        Scene member = withoutQuorum("b").data("member 2 of c1");
 
-        assertEquals(Rule.START_WITH_OWN_DATA, once.decide().reason().rule());
-        assertEquals(Rule.START_WITH_OWN_DATA, refused.decide().reason().rule());
+        assertEquals(Rule.START_WITH_OWN_DATA, member.decide().reason().rule());
     }
 
     @ParameterizedTest

@@ -201,7 +201,8 @@ final class RecoverySimulationTest {
                         "The restored data is in place",
                         "the program is paused",
                         "LOSE_MAJORITY",
-                        "decided to tag the group .* has served before it lost its quorum",
+                        "the automatic recovery waits, because it is under way on",
+                        "the restore has finished, but its cluster .* has lost its quorum since then",
                         "the lost cluster itself came from an automatic recovery",
                         "restores a snapshot on .*: latest$",
                         "the restore on .* is done");

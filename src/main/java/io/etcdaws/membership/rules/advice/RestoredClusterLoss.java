@@ -10,6 +10,8 @@ import java.util.Optional;
 /**
  * Recognizes a restored cluster that has served, and has lost its quorum since. Its restore is over, even if the tag still names it: the
  * cluster may have acknowledged writes, and the nodes that have confirmed the restore may hold them.
+ *
+ * <p>Only the advice and the next restore depend on this. A round leaves the tag as it is, because it names a cluster without quorum.
  */
 public final class RestoredClusterLoss {
     private RestoredClusterLoss() {}
@@ -39,7 +41,7 @@ public final class RestoredClusterLoss {
                         .map(tag::served));
     }
 
-    /** The observation as it will be once a node has written the {@link #completedTag}. */
+    /** The observation with the {@link #completedTag} in place of the group's tag. */
     public static Observation withCompletedTag(Observation seen) {
         return completedTag(seen).map(seen::with).orElse(seen);
     }
