@@ -14,6 +14,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import traceback
 from collections import defaultdict
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -23,6 +24,7 @@ from pathlib import Path
 from statistics import median, quantiles
 from typing import Any
 
+from benchmarks import distant
 from benchmarks.changes import changes, tenfold
 from benchmarks.choice import choice
 from benchmarks.clients import clients
@@ -35,6 +37,7 @@ from benchmarks.recovery import recovery
 from benchmarks.release import release, release_backup
 from benchmarks.restore import restore
 from benchmarks.rows import Row, Run, compared, measure, spread
+from benchmarks.termination import ending_on_signal
 from benchmarks.usage import usage
 from support import JAR, LAUNCHER, ROOT, run, wait_until, write
 
@@ -121,7 +124,7 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
             program.await_rounds(200, 600, 5)
             early = program.resident()
             warm, cpu = program.rounds()[0], program.cpu()
-            number = program.await_rounds(options.rounds, options.rounds, 5)[0]
+            number = program.await_rounds(max(options.rounds, int(warm) + 100), max(options.rounds, 600), 5)[0]
             late, used = program.resident(), program.cpu() - cpu
         rows += [
             Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", 100, early, "MB", ""),
@@ -372,6 +375,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
+    **distant.ROWS,
 }  # fmt: skip
 
 
@@ -404,17 +408,21 @@ def main() -> None:
     around = surroundings()
     rows: list[Row] = []
     failures = []
-    for name in options.only.split(","):
-        with ExitStack() as stack:
-            work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="etcd-aws-benchmark-")))
-            try:
-                rows += ROWS[name](Lab(work, options.network, stack), options)
-            except (SystemExit, AssertionError, OSError, subprocess.SubprocessError) as failure:  # the other rows are still worth having
-                logs = [f"{log}:\n{log.read_text()[-3000:]}" for log in work.glob("*.log")]
-                failures.append("\n".join([f"{name}: {failure}", *logs]))
-        # Saves after each row, in case the run is interrupted.
-        told = {"surroundings": around, "rows": [{**asdict(row), "holds": row.holds} for row in rows]}
-        Path(options.json).write_text(json.dumps(told, indent=2))
+    try:
+        with ending_on_signal():
+            for name in options.only.split(","):
+                with ExitStack() as stack:
+                    work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="etcd-aws-benchmark-")))
+                    try:
+                        rows += ROWS[name](Lab(work, options.network, stack), options)
+                    except (SystemExit, Exception):  # the other rows are still worth having
+                        logs = [f"{log}:\n{log.read_text()[-3000:]}" for log in work.glob("*.log")]
+                        failures.append("\n".join([f"{name}: {traceback.format_exc()}", *logs]))
+                # Saves after each row, in case the run is killed.
+                told = {"surroundings": around, "rows": [{**asdict(row), "holds": row.holds} for row in rows]}
+                Path(options.json).write_text(json.dumps(told, indent=2))
+    except KeyboardInterrupt:
+        failures.append("interrupted")
     for name, value in around.items():
         print(f"{name}: {value}")
     print("\n| what | reach | reached | | detail |\n|---|---|---|---|---|")

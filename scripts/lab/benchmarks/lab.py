@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import zlib
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from functools import partial
@@ -18,9 +19,10 @@ import botocore  # type: ignore[import-untyped]
 
 from benchmarks.etcd_client import fetch, healthy
 from server import Aws
-from support import JAR, LAUNCHER, etcd_command, run, running, wait_until
+from support import JAR, LAUNCHER, ROOT, etcd_command, run, running, wait_until
 
 AWS_CLI = Path(sys.executable).with_name("aws")
+ARCHIVES = ROOT / "target/benchmark-archives"
 KEYS = {"AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab"}
 
 
@@ -99,9 +101,9 @@ class Lab:
             file.unlink()
 
     def archive(self, java: str, jar: Path = JAR) -> Path:
-        """The class archive for this Java, created on first use."""
-        path = self.work / f"archive-{Path(java).name}-{jar.stem}"
-        if not path.exists():
+        """The class archive for this Java, created on first use. It is kept until the jar changes."""
+        path = ARCHIVES / f"{Path(java).name}-{zlib.crc32(bytes(jar)):x}"
+        if not path.exists() or path.stat().st_mtime < jar.stat().st_mtime:
             environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(path)}
             subprocess.run([LAUNCHER, "--launcher-archive"], check=True, env=environment)
         return path

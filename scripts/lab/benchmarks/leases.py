@@ -29,7 +29,7 @@ def leased_writes(client: int, revisions: int) -> Requests:
 
 def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two jars. Both use today's launcher."""
-    old = Path(shutil.copy(Path(os.environ["RELEASED_67242F7F"], "target/etcd-aws.jar"), lab.work / "released.jar"))
+    old = Path(os.environ["RELEASED_67242F7F"], "target/etcd-aws.jar")
     runs: dict[Path, list[Recorded]] = {old: [], JAR: []}
     for _ in range(min(options.repetitions, 3)):
         for jar, recorded in runs.items():
@@ -38,7 +38,7 @@ def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
             run.workload = Workload(node["address"], LEASES, leased_writes, CLIENTS, LEASES_PER_SECOND)
             run.settings |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(javas()[1], jar)), "ETCD_AWS_CHANGES_INTERVAL": "1s"}
             recorded.append(run.record(recording=True))
-            print(f"{jar.name}: {recorded[-1]}, load {os.getloadavg()[0]:.1f}", file=sys.stderr)
+            print(f"{jar}: {recorded[-1]}, load {os.getloadavg()[0]:.1f}", file=sys.stderr)
             shutil.rmtree(run.home)
 
     def row(what: str, reach: float, field: str, unit: str) -> Row:

@@ -55,7 +55,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 def release_backup(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two in recording a workload, and in restoring it. Both use today's launcher."""
-    old = Path(shutil.copy(Path(os.environ["RELEASED_67242F7F"], "target/etcd-aws.jar"), lab.work / "released.jar"))
+    old = Path(os.environ["RELEASED_67242F7F"], "target/etcd-aws.jar")
     jars = {"reference": old, "program": JAR}
     recording: dict[str, list[float]] = {kind: [] for kind in jars}
     restoring: dict[str, list[float]] = {kind: [] for kind in jars}

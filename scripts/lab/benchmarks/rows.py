@@ -26,11 +26,12 @@ class Row:
 
 @dataclass
 class Run:
-    """The time (seconds) and peak resident memory (MB) of a process."""
+    """The time (seconds), the peak resident memory (MB) and the output of a process."""
 
     wall: float
     cpu: float
     resident: float
+    output: str
 
 
 def measure(command: list[str], environment: dict[str, str]) -> Run:
@@ -40,10 +41,11 @@ def measure(command: list[str], environment: dict[str, str]) -> Run:
         _, status, usage = os.wait4(process.pid, 0)
         wall = time.perf_counter() - start
         process.returncode = os.waitstatus_to_exitcode(status)
-        if process.returncode:
-            said.seek(0)
-            sys.exit(f"{command} ended with {process.returncode}:\n{said.read().decode()}")
-    return Run(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
+        said.seek(0)
+        output = said.read().decode(errors="replace")
+    if process.returncode:
+        sys.exit(f"{command} ended with {process.returncode}:\n{output}")
+    return Run(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, output)
 
 
 def spread(values: list[float]) -> str:

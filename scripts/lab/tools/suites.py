@@ -148,6 +148,7 @@ ALL = [
     python("deploy-scripts", "deploy", "deploy destroy scripts lost_region restore_check settings_check policies stack_formats lint"),
     python("permissions", "deploy membership backup", "permissions"),
     python("page", "health sandbox", "page monitoring sandbox"),
+    python("benchmark", "backup", "benchmark"),
     Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),
     Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("classes",)),
     *LINTERS,

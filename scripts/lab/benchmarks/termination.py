@@ -1,0 +1,40 @@
+"""Ends all that the benchmark has started, if it gets SIGTERM or SIGINT."""
+
+import os
+import signal
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+
+def descendants(process: int) -> list[int]:
+    parents: dict[int, int] = {}
+    for stat in Path("/proc").glob("[0-9]*/stat"):
+        with suppress(OSError):
+            parents[int(stat.parent.name)] = int(stat.read_text().rsplit(") ", 1)[1].split()[1])
+    found = [process]
+    for parent in found:
+        found += [child for child in parents if parents[child] == parent]
+    return found[1:]
+
+
+@contextmanager
+def ending_on_signal() -> Iterator[None]:
+    """A signal raises KeyboardInterrupt, so that each row cleans up. The processes that are left after that are killed."""
+    started: list[int] = []
+
+    def interrupt(*_: object) -> None:
+        # They are noted now, because those whose parent ends are no descendants any more. A descriptor cannot name a later process.
+        for process in descendants(os.getpid()):
+            with suppress(ProcessLookupError):
+                started.append(os.pidfd_open(process))
+        raise KeyboardInterrupt
+
+    for each in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(each, interrupt)
+    try:
+        yield
+    finally:
+        for descriptor in started:
+            with suppress(ProcessLookupError):
+                signal.pidfd_send_signal(descriptor, signal.SIGKILL)
