@@ -49,6 +49,12 @@ class RecoveryIT extends WholeProgramTest {
         LiveGroup live = group.live();
         LabNode survivor = group.node(0);
         LabNode hung = group.node(1);
+        // On a busy machine, the first snapshots may have the first write. The member must have more than they do.
+        Awaitility.await("the first snapshot")
+                .until(() -> live.running().stream()
+                        .flatMap(ProgramLogs::messages)
+                        .anyMatch(it -> it.startsWith("saved snapshot")));
+        group.writeAndAwaitSign();
         group.writeAndAwaitSign();
 
         hung.machine().signal("STOP");
