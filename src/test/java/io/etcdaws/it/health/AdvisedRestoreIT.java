@@ -43,7 +43,9 @@ class AdvisedRestoreIT extends RestoringTest {
         live.group().cloud().setDesired(2);
         JsonObject afterTermination = awaitVerdict(other, "Restore not finished: its instance " + restoring.id());
         assertEquals(List.of(second), restoresIn(afterTermination));
-        assertSays(other.run("plan").succeeded(), "\n    " + second + "\n");
+        // The node first stops its etcd, and sets its data aside.
+        Awaitility.await("the advice in the plan")
+                .untilAsserted(() -> assertSays(other.run("plan").succeeded(), "\n    " + second + "\n"));
         Awaitility.await("the advice in the log")
                 .until(() -> ProgramLogs.messages(other).anyMatch(it -> it.endsWith("one node only:\n  " + second)));
         run(other, second);
