@@ -20,13 +20,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the data of the etcd on this machine, whether it runs or not. Changes nothing. */
-record DataSearch(Host host) {
+public record DataSearch(Host host) {
     private static final String PATH = "[\"']?\\h*[=: ]\\h*[\"']?(/[^\\s;,\"']*)";
     private static final Pattern DIRECTORY = Pattern.compile("(?:data-dir|ETCD_DATA_DIR)" + PATH);
     private static final Pattern VARIABLES_FILE = Pattern.compile("EnvironmentFiles" + PATH);
     private static final Pattern CONFIGURATION_FILE = Pattern.compile("(?:config-file|ETCD_CONFIG_FILE)" + PATH);
 
-    boolean hasMember(String directory) {
+    public boolean hasMember(String directory) {
         return Files.exists(host.path(directory + "/member"), LinkOption.NOFOLLOW_LINKS);
     }
 

@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Finds out what etcd's user could replace. Root neither obeys nor runs such a file, and writes into no such directory. */
-record EtcdUser(Machine machine, String user, String group) {
+public record EtcdUser(Machine machine, String user, String group) {
     private static final int GROUP_WRITES = 0b010_000;
     private static final int ALL_WRITE = 0b010;
 
     /** The ids are empty until the package has created the user. */
-    static EtcdUser of(Machine machine) throws IOException {
+    public static EtcdUser of(Machine machine) throws IOException {
         return new EtcdUser(
                 machine,
                 machine.programs().run("id", "--user", "etcd").output().strip(),
@@ -28,7 +28,7 @@ record EtcdUser(Machine machine, String user, String group) {
     }
 
     /** Runs a program as that user. etcd 3.4 needs the variable on arm64. */
-    Programs.Result run(String... command) throws IOException {
+    public Programs.Result run(String... command) throws IOException {
         List<String> words =
                 new ArrayList<>(List.of("setpriv", "--reuid=etcd", "--regid=etcd", "--init-groups", "--no-new-privs"));
         words.addAll(List.of(command));
@@ -36,12 +36,12 @@ record EtcdUser(Machine machine, String user, String group) {
     }
 
     /** Whether a test such as {@code -r} holds for that user. Until the user exists, nothing speaks against it. */
-    boolean passes(String test, String file) throws IOException {
+    public boolean passes(String test, String file) throws IOException {
         return user.isEmpty()
                 || run("test", test, machine.path(file).toString()).succeeded();
     }
 
-    void requireNoAccess(String file) throws IOException, CommandFailed {
+    public void requireNoAccess(String file) throws IOException, CommandFailed {
         Host.refuse(accessTo(file)
                 .map(path -> ShellCommand.quote(path.toString()))
                 .map(name -> Wording.unchangedBecause("etcd's user can write to " + name

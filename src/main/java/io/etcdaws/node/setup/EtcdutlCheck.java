@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  *
  * @param coming the programs that this run installs, by the path where they belong
  */
-record EtcdutlCheck(Host host, Map<String, Path> coming) {
-    void warn() throws IOException {
+public record EtcdutlCheck(Host host, Map<String, Path> coming) {
+    public void warn() throws IOException {
         if (pathOf("etcd").isPresent() && pathOf("etcdutl").isEmpty()) {
             problemWithoutEtcdutl().ifPresent(problem -> host.say("warning: " + problem));
         }

@@ -17,12 +17,12 @@ import java.util.Optional;
 
 /** Reads the options of {@code setup}, with those of the last run in place of {@code --again}. */
 public final class GivenOptions {
-    static final String AGAIN = "--again";
+    public static final String AGAIN = "--again";
 
     private GivenOptions() {}
 
     /** Each entry is an option with its value, if it has one. */
-    static SetupOptions read(List<List<String>> given, Machine machine, PrintStream errors)
+    public static SetupOptions read(List<List<String>> given, Machine machine, PrintStream errors)
             throws IOException, CommandFailed, Misuse {
         List<String> words = new ArrayList<>();
         for (List<String> option : given) {

@@ -1,27 +1,21 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Passwords;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.etcd.Address;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
-import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Session;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -44,9 +38,6 @@ public record Host(
         /** What this node's etcd answers at {@code /version}. */
         String etcdVersions(Tls tls) throws IOException;
 
-        /** The group and its members, as etcd-aws sees them with the variables of its settings file. */
-        Cluster cluster(Map<String, String> settings) throws IOException;
-
         String instanceId();
 
         String region();
@@ -58,22 +49,6 @@ public record Host(
 
         /** See {@link io.etcdaws.platform.aws.PendingLaunch#abandon}. Of the options, it uses only the name of the launch hook. */
         void abandonLaunch(SetupOptions options, Runnable lastWords);
-    }
-
-    /** The cluster that is taken over. */
-    public interface Cluster {
-        Survey survey();
-
-        /** Asks both ports, and needs no AWS. */
-        PeerState probe(Address address);
-
-        void tag(String group, ClusterTag tag);
-
-        /** Tries once to take the membership lock, which expires by itself. Returns its other holder, if it has one. */
-        Optional<String> lock(Duration time) throws IOException;
-
-        /** Releases the lock, if this node has it and can do so. */
-        void unlock();
     }
 
     /** The certificates of this node. */
@@ -88,45 +63,45 @@ public record Host(
         List<String> renew() throws IOException;
     }
 
-    static CommandFailed failure(String why) {
+    public static CommandFailed failure(String why) {
         return new CommandFailed(ExitCode.FAILED, why);
     }
 
-    static CommandFailed failure(String why, Fix fix) {
+    public static CommandFailed failure(String why, Fix fix) {
         return failure(new Problem(why, fix));
     }
 
-    static CommandFailed failure(Wording why) {
+    public static CommandFailed failure(Wording why) {
         return failure(Problem.of(why));
     }
 
-    static CommandFailed failure(Wording why, Fix fix) {
+    public static CommandFailed failure(Wording why, Fix fix) {
         return failure(new Problem(why, fix));
     }
 
-    static CommandFailed failure(Problem problem) {
+    public static CommandFailed failure(Problem problem) {
         return new CommandFailed(ExitCode.FAILED, problem);
     }
 
-    static void refuse(Optional<Wording> why) throws CommandFailed {
+    public static void refuse(Optional<Wording> why) throws CommandFailed {
         if (why.isPresent()) {
             throw failure(why.get());
         }
     }
 
-    Programs programs() {
+    public Programs programs() {
         return machine.programs();
     }
 
-    Path path(String absolute) {
+    public Path path(String absolute) {
         return machine.path(absolute);
     }
 
-    Systemd systemd() {
+    public Systemd systemd() {
         return new Systemd(programs());
     }
 
-    void say(String line) {
+    public void say(String line) {
         errors.println("etcd-aws setup: " + Passwords.hidden(line));
     }
 }

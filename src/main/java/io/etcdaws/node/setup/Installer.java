@@ -23,14 +23,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Turns the plan of {@code setup} into its list of changes. */
-final class Installer {
+public final class Installer {
     private final Host host;
     private final SetupPlan plan;
     private final SetupOptions options;
     private final EtcdUpgrade upgrade;
     private final Set<String> changed = new LinkedHashSet<>();
 
-    Installer(Host host, SetupPlan plan) {
+    public Installer(Host host, SetupPlan plan) {
         this.host = host;
         this.plan = plan;
         this.options = plan.options();
@@ -42,7 +42,7 @@ final class Installer {
         return List.copyOf(changed);
     }
 
-    List<NodeChange> changes() {
+    public List<NodeChange> changes() {
         List<NodeChange> changes = new ArrayList<>();
         changes.add(new NodeChange(List.of(), this::begin));
         plan.clock().forEach(clock -> changes.add(new NodeChange(clock.file().lines(), back -> setClock(clock, back))));

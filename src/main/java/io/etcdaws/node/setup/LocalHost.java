@@ -17,7 +17,6 @@ import io.etcdaws.platform.aws.CloudWatchLogs;
 import io.etcdaws.platform.aws.PendingLaunch;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.config.ConfigurationException;
-import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -62,7 +61,7 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     }
 
     /** This run uses the proxy of its options, and not that of the last run, which is still in the settings file. */
-    static Map<String, String> environment(Map<String, String> ofProcess, SetupOptions options) {
+    public static Map<String, String> environment(Map<String, String> ofProcess, SetupOptions options) {
         Map<String, String> environment = new HashMap<>(ofProcess);
         // scripts/setup has set these for this process alone. Without them, the launcher runs other commands as etcd's
         // user.
@@ -95,16 +94,6 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     @Override
     public String etcdVersions(Tls tls) throws IOException {
         return LocalEtcd.versions(machine, LocalEtcd.endpointOn(machine), tls.isOn());
-    }
-
-    @Override
-    public Host.Cluster cluster(Map<String, String> variables) throws IOException {
-        Map<String, String> all = new UnitEnvironment(downloads.environment()).wayToAws();
-        all.putAll(variables);
-        all.remove("ETCD_AWS_JAVA_HOME");
-        Settings settings = Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), all);
-        Logging.applyForCommand(settings.log());
-        return new LiveCluster(session, settings);
     }
 
     @Override

@@ -9,13 +9,13 @@ import java.util.List;
  *
  * @param lines what it does, for the plan and while it runs; empty if that is only routine
  */
-record NodeChange(List<String> lines, Work work) {
-    interface Work {
+public record NodeChange(List<String> lines, Work work) {
+    public interface Work {
         /** Records its way back before each thing that it does, because it may fail halfway. */
         void apply(WayBack back) throws IOException, CommandFailed;
     }
 
-    NodeChange(String line, Work work) {
+    public NodeChange(String line, Work work) {
         this(List.of(line), work);
     }
 }

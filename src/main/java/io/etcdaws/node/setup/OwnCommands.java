@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Runs other commands of etcd-aws through the launcher, which gives them the node's settings and etcd's user. */
-record OwnCommands(Host host, SetupOptions options) {
+public record OwnCommands(Host host, SetupOptions options) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -27,7 +27,7 @@ record OwnCommands(Host host, SetupOptions options) {
     }
 
     /** The log indents the further lines of a message, such as an advised command. */
-    static String lastMessage(Result result) {
+    public static String lastMessage(Result result) {
         return result.output()
                 .strip()
                 .lines()
@@ -40,7 +40,7 @@ record OwnCommands(Host host, SetupOptions options) {
     }
 
     /** To the snapshot location, or else in place of the earlier files with this prefix. */
-    Result saveSnapshotIn(String directory, String prefix, String... more) throws IOException {
+    public Result saveSnapshotIn(String directory, String prefix, String... more) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "save"));
         arguments.addAll(List.of(more));
         if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isPresent()) {

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Compares the settings of this node, including those that were edited by hand, with those of a run. */
-record PresentSettings(Host host) {
-    Map<String, String> ofEtcdAws() throws IOException {
+public record PresentSettings(Host host) {
+    public Map<String, String> ofEtcdAws() throws IOException {
         return in(Layout.SETTINGS);
     }
 

@@ -25,7 +25,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Looks at the process of etcd, which is 0 if there is none. Changes nothing. */
-record RunningEtcd(Host host, long process) {
+public record RunningEtcd(Host host, long process) {
     private static final String DATABASE = "/member/snap/db";
 
     static RunningEtcd on(Host host) throws IOException {
@@ -33,7 +33,7 @@ record RunningEtcd(Host host, long process) {
     }
 
     /** etcd's user chooses what the process runs, so that is only compared, and never copied or run. */
-    boolean runs(Path program) throws IOException {
+    public boolean runs(Path program) throws IOException {
         try {
             return Files.mismatch(host.path("/proc/" + process + "/exe"), program) < 0;
         } catch (NoSuchFileException | AccessDeniedException e) {
@@ -62,7 +62,7 @@ record RunningEtcd(Host host, long process) {
     }
 
     /** The real path of the data directory that the process has open. */
-    Optional<String> dataDirectory() {
+    public Optional<String> dataDirectory() {
         return openDatabase().map(file -> file.substring(0, file.length() - DATABASE.length()));
     }
 
@@ -89,7 +89,7 @@ record RunningEtcd(Host host, long process) {
     }
 
     /** Where etcd is installed, or will be: the release, or else the package of the distribution. */
-    static String installedPath(Host host) {
+    public static String installedPath(Host host) {
         String packaged = "/usr/bin/etcd";
         return !Files.exists(host.path(Layout.ETCD)) && Files.exists(host.path(packaged)) ? packaged : Layout.ETCD;
     }

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Refuses settings with which etcd or etcd-aws would not start. Writes only to the host's private directory. */
-record SettingsCheck(Host host, SetupOptions options, Tls tls) {
+public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
     private static final String CA_BUNDLE = "(ETCD_AWS_)?AWS_CA_BUNDLE";
     private static final String INPUT_FILE = "ETCD_.*(CA|CERT|KEY|CRL|PASSWORD|TOKEN)_FILE|" + CA_BUNDLE;
 
@@ -48,7 +48,7 @@ record SettingsCheck(Host host, SetupOptions options, Tls tls) {
     }
 
     /** As the launcher passes them on. */
-    Map<String, String> variablesIn(String file) {
+    public Map<String, String> variablesIn(String file) {
         String content = SettingsFiles.of(options, tls, Forwarder.NONE).getOrDefault(file, "");
         Map<String, String> variables = new TreeMap<>();
         EnvironmentFile.parse(file, content.getBytes(StandardCharsets.UTF_8))

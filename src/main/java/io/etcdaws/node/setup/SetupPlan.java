@@ -34,7 +34,7 @@ public record SetupPlan(
         List<String> setAside,
         Restart restart) {
     /** A file as it should be, whether it is different now, and in which settings. */
-    record File(String path, String content, Access access, boolean differs, List<String> settings) {
+    public record File(String path, String content, Access access, boolean differs, List<String> settings) {
         List<String> lines() {
             return differs
                     ? Stream.concat(Stream.of("write " + path), settings.stream())

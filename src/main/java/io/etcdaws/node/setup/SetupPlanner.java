@@ -39,7 +39,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
         this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)));
     }
 
-    void checkUsage() throws IOException, CommandFailed, Misuse {
+    public void checkUsage() throws IOException, CommandFailed, Misuse {
         refuse(Mistakes.first(options));
         if (!host.programs().require("id", "-u").equals("0")) {
             throw Host.failure("run this as root");
@@ -50,7 +50,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
     public Tls check() throws IOException, CommandFailed, Misuse {
         checkUsage();
 
-        if (UnfinishedTakeOver.read(host).isPresent()) {
+        if (Files.exists(host.path(TakenOverUnit.UNFINISHED))) {
             throw Host.failure(
                     Wording.unchanged("a takeover was interrupted"),
                     Fix.of("repeat it with the same options", OwnCommand.TAKE_OVER));

@@ -106,7 +106,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
     }
 
     /** The undoing says in which state it leaves the node. */
-    void make(List<NodeChange> changes, WayBack back, ExitDelay delay, Supplier<Problem> undoing)
+    public void make(List<NodeChange> changes, WayBack back, ExitDelay delay, Supplier<Problem> undoing)
             throws IOException, CommandFailed {
         try {
             for (NodeChange change : changes) {

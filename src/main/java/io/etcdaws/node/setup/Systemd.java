@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Calls systemctl. */
-record Systemd(Programs programs) {
-    void require(String... arguments) throws IOException {
+public record Systemd(Programs programs) {
+    public void require(String... arguments) throws IOException {
         require(List.of(arguments), List.of());
     }
 
@@ -76,7 +76,7 @@ record Systemd(Programs programs) {
         return programs.require("systemctl", "show", "-P", "ActiveState", unit).matches("active|activating|reloading");
     }
 
-    boolean isEnabled(String unit) throws IOException {
+    public boolean isEnabled(String unit) throws IOException {
         return programs.succeeds("systemctl", "-q", "is-enabled", unit);
     }
 
@@ -84,23 +84,23 @@ record Systemd(Programs programs) {
         return isActive(Units.ETCD);
     }
 
-    boolean isActive(String unit) throws IOException {
+    public boolean isActive(String unit) throws IOException {
         return programs.succeeds("systemctl", "-q", "is-active", unit);
     }
 
     /** 0 if etcd does not run. */
-    long etcdProcess() throws IOException {
+    public long etcdProcess() throws IOException {
         String process = property("MainPID", Units.ETCD);
         return process.matches("[0-9]{1,18}") ? Long.parseLong(process) : 0;
     }
 
     /** date knows the abbreviation of this machine's time zone, and Java may not. */
-    Instant started(String unit) throws IOException {
+    public Instant started(String unit) throws IOException {
         return Instant.ofEpochSecond(
                 Long.parseLong(programs.require("date", "-d", property("ExecMainStartTimestamp", unit), "+%s")));
     }
 
-    String property(String name, String unit) throws IOException {
+    public String property(String name, String unit) throws IOException {
         return programs.require("systemctl", "show", "-P", name, unit);
     }
 }

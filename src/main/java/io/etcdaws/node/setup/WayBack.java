@@ -30,9 +30,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** How to undo what a run of {@code setup} has done so far. While a run can go back, no other one begins to change the node. */
-final class WayBack implements Closeable {
+public final class WayBack implements Closeable {
     static final String LOCK = "/run/etcd-aws-setup.lock";
-    static final String GO_ON = "To go on, correct the cause and run the same command again";
+    public static final String GO_ON = "To go on, correct the cause and run the same command again";
 
     interface Reversal {
         void run() throws IOException;
@@ -57,7 +57,7 @@ final class WayBack implements Closeable {
     private boolean flushed;
 
     /** The list gets what cannot be undone. */
-    WayBack(Host host, List<String> lasting) throws IOException {
+    public WayBack(Host host, List<String> lasting) throws IOException {
         this.host = host;
         this.lasting = lasting;
         record = new RunRecord(host);

@@ -28,6 +28,7 @@ import io.etcdaws.node.setup.LocalHost;
 import io.etcdaws.node.setup.commands.ForDeployCommand;
 import io.etcdaws.node.setup.commands.ForInstallCommand;
 import io.etcdaws.node.setup.commands.SetupCommand;
+import io.etcdaws.node.takeover.LiveCluster;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandTree;
@@ -63,7 +64,7 @@ public final class Commands {
                 new Topic(
                         "Install",
                         List.of(
-                                new SetupCommand(LocalHost::open),
+                                new SetupCommand(LocalHost::open, LiveCluster::connect),
                                 new ForInstallCommand(LocalHost::open),
                                 new ForDeployCommand(),
                                 new IamPolicyCommand(),

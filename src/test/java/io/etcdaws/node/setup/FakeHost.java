@@ -5,6 +5,7 @@ import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.takeover.TakeOverCluster;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.os.FakeClock;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public final Machine machine;
     public Tls authority = Tls.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
-    public Optional<Host.Cluster> cluster = Optional.empty();
+    public Optional<TakeOverCluster> cluster = Optional.empty();
 
     /** Comes between setup and each program. */
     public UnaryOperator<Answer> fault = answer -> answer;
@@ -177,11 +178,6 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     @Override
     public String etcdVersions(Tls tls) {
         return etcdVersions;
-    }
-
-    @Override
-    public Host.Cluster cluster(Map<String, String> settings) {
-        return cluster.orElseThrow();
     }
 
     @Override

@@ -21,6 +21,9 @@ public final class TakenOverUnit {
     /** Its name puts it after the operator's drop-ins. */
     public static final String SWITCH = Layout.UNITS + "/etcd.service.d/zz-etcd-aws.conf";
 
+    /** The record of a takeover that is under way. */
+    public static final String UNFINISHED = Layout.CONFIGURATION + "/take-over.unfinished";
+
     public static final String RUNTIME_SETTINGS = Layout.CONFIGURATION + "/etcd-runtime.env";
 
     /** In the directory {@code member}, so that it goes when the data is replaced. A new member must have the name in the peers file. */

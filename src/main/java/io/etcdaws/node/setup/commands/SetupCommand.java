@@ -5,7 +5,8 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.setup.Host;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupRun;
-import io.etcdaws.node.setup.TakeOver;
+import io.etcdaws.node.takeover.TakeOver;
+import io.etcdaws.node.takeover.TakeOverCluster;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Misuse;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
-public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
+public record SetupCommand(Host.Opener hosts, TakeOverCluster.Opener clusters) implements Change<SetupCommand.Plan> {
     record Plan(SetupRun run, SetupPlan steps) {}
 
     private record Result(List<String> changed, Restart restartEtcd) {}
@@ -43,7 +44,7 @@ public record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Pla
     public Report run(Session session) throws Exception {
         List<List<String>> given = SetupArguments.in(session.invocation());
         if (given.contains(List.of(SetupOptions.TAKE_OVER))) {
-            TakeOver takeOver = TakeOver.start(given, session, hosts);
+            TakeOver takeOver = TakeOver.start(given, session, hosts, clusters);
             return session.invocation().has(Options.DRY_RUN)
                     ? takeOver.describe().ofDryRun()
                     : takeOver.apply();

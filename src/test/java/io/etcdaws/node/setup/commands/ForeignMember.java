@@ -19,7 +19,7 @@ import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.FakeHost;
-import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.takeover.TakeOverCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** A member that an operator's unit runs on a {@link FakeHost}, with its systemd and its cluster. */
-final class ForeignMember implements Host.Cluster {
+final class ForeignMember implements TakeOverCluster {
     enum Way {
         STOPPED,
         OLD,

@@ -1,4 +1,4 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Wording;
@@ -6,6 +6,9 @@ import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.NeededFile;
 import io.etcdaws.node.rules.takeover.OldUnit;
+import io.etcdaws.node.setup.EtcdUser;
+import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.RunningEtcd;
 import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
 import java.math.BigInteger;

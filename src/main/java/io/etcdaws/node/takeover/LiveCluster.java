@@ -1,17 +1,22 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
+import io.etcdaws.logging.Logging;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.node.reports.UnitEnvironment;
+import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.setup.LocalHost;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingCall;
 import io.etcdaws.platform.aws.CallListener;
 import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -29,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Calls AWS and the members for a takeover, with the clients that the rounds will use. */
-final class LiveCluster implements Host.Cluster {
+public final class LiveCluster implements TakeOverCluster {
     /** In probe timeouts, as for all commands. */
     private static final int PATIENCE = 4;
 
@@ -39,7 +44,18 @@ final class LiveCluster implements Host.Cluster {
     private final HttpEtcdClient client;
     private Optional<EtcdClient.Lock> held = Optional.empty();
 
-    LiveCluster(Session session, Settings settings) throws IOException {
+    /** See {@link TakeOverCluster.Opener}. */
+    public static LiveCluster connect(Session session, SetupOptions options, Map<String, String> variables)
+            throws IOException {
+        Map<String, String> all = new UnitEnvironment(LocalHost.environment(session.environment(), options)).wayToAws();
+        all.putAll(variables);
+        all.remove("ETCD_AWS_JAVA_HOME");
+        Settings settings = Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), all);
+        Logging.applyForCommand(settings.log());
+        return new LiveCluster(session, settings);
+    }
+
+    private LiveCluster(Session session, Settings settings) throws IOException {
         etcd = settings.etcd();
         aws = session.aws(settings);
         groups = AwsGroupSource.create(aws.system(), settings.aws(), CallListener.NONE);

@@ -1,4 +1,4 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.node.rules.setup.Layout;
@@ -6,6 +6,16 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.Derivation;
 import io.etcdaws.node.rules.takeover.NewInstance;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.EtcdUser;
+import io.etcdaws.node.setup.GivenOptions;
+import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.Installer;
+import io.etcdaws.node.setup.NodeChange;
+import io.etcdaws.node.setup.PresentSettings;
+import io.etcdaws.node.setup.RunningEtcd;
+import io.etcdaws.node.setup.SetupPlanner;
+import io.etcdaws.node.setup.SetupRun;
+import io.etcdaws.node.setup.WayBack;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Report;
@@ -28,23 +38,31 @@ import java.util.stream.Stream;
  *
  * @param given the other options
  */
-public record TakeOver(SetupRun run, List<String> given) {
+public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
+    /** A {@link TakeOverCluster.Opener} for this run. */
+    interface Connector {
+        TakeOverCluster connect(Map<String, String> settings) throws IOException;
+    }
+
     private static final Duration UNTIL_OLD_UNIT_SERVES = Duration.ofMinutes(2);
 
     private record Shown(List<Derivation.Setting> settings, List<String> steps, NewInstance newInstance) {}
 
     /** Each entry is an option with its value, if it has one. */
-    public static TakeOver start(List<List<String>> options, Session session, Host.Opener opener)
+    public static TakeOver start(
+            List<List<String>> options, Session session, Host.Opener opener, TakeOverCluster.Opener clusters)
             throws IOException, CommandFailed, Misuse {
         if (options.contains(List.of(GivenOptions.AGAIN))) {
             throw new Misuse("--take-over reads the options from etcd, so it cannot be used with --again");
         }
+        SetupRun run = SetupRun.start(options, session, opener);
         return new TakeOver(
-                SetupRun.start(options, session, opener),
+                run,
                 options.stream()
                         .filter(it -> !it.equals(List.of(SetupOptions.TAKE_OVER)))
                         .flatMap(List::stream)
-                        .toList());
+                        .toList(),
+                settings -> clusters.connect(session, run.options(), settings));
     }
 
     /** What would be done. */
@@ -60,7 +78,7 @@ public record TakeOver(SetupRun run, List<String> given) {
                 Report rest = new SetupPlanner(host(), options).plan(true).describe(host());
                 return report(rest.text().lines().toList(), new Shown(List.of(), List.of(), newInstance(options)));
             }
-            return describe(TakeOverPlan.make(host(), given));
+            return describe(TakeOverPlan.make(host(), given, clusters));
         });
     }
 
@@ -114,7 +132,7 @@ public record TakeOver(SetupRun run, List<String> given) {
             host().say("continuing a takeover that was interrupted");
             UnitSwitch unit = interrupted.get();
             if (unit.isOn()) {
-                Host.Cluster cluster = host().cloud().cluster(new PresentSettings(host()).ofEtcdAws());
+                TakeOverCluster cluster = clusters.connect(new PresentSettings(host()).ofEtcdAws());
                 take(
                         List.of(new NodeChange("wait until the member is back", any -> unit.complete(cluster))),
                         unit,
@@ -137,7 +155,7 @@ public record TakeOver(SetupRun run, List<String> given) {
         Retry retry = Retry.within(limit, Duration.ofSeconds(3));
         while (true) {
             try {
-                return TakeOverPlan.make(host(), given);
+                return TakeOverPlan.make(host(), given, clusters);
             } catch (CommandFailed e) {
                 if (!retry.pause()) {
                     throw e;
@@ -147,7 +165,7 @@ public record TakeOver(SetupRun run, List<String> given) {
     }
 
     /** Goes back if a change fails or is interrupted. */
-    private void take(List<NodeChange> changes, UnitSwitch unit, Host.Cluster cluster, WayBack back)
+    private void take(List<NodeChange> changes, UnitSwitch unit, TakeOverCluster cluster, WayBack back)
             throws IOException, CommandFailed {
         try (ExitDelay delay = ExitDelay.open()) {
             run.make(changes, back, delay, () -> {

@@ -1,9 +1,11 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.rules.takeover.OptionsFile;
+import io.etcdaws.node.setup.EtcdUser;
+import io.etcdaws.node.setup.Host;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.Links;

@@ -1,10 +1,10 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.Host;
 import io.etcdaws.platform.Json;
 import java.io.IOException;
 import java.util.List;
@@ -20,10 +20,8 @@ import java.util.stream.Stream;
  */
 record UnfinishedTakeOver(
         String unit, String dataDirectory, String address, List<String> identity, List<String> files) {
-    static final String FILE = Layout.CONFIGURATION + "/take-over.unfinished";
-
     static Optional<UnfinishedTakeOver> read(Host host) throws IOException {
-        Optional<String> text = host.machine().read(FILE);
+        Optional<String> text = host.machine().read(TakenOverUnit.UNFINISHED);
         try {
             Optional<UnfinishedTakeOver> found = text.map(it -> new Gson().fromJson(it, UnfinishedTakeOver.class));
             if (text.isPresent() && found.filter(UnfinishedTakeOver::isComplete).isEmpty()) {
@@ -31,7 +29,7 @@ record UnfinishedTakeOver(
             }
             return found;
         } catch (JsonParseException e) {
-            throw new IOException(FILE + " is damaged: see \"Go back\" in docs/take-over.md", e);
+            throw new IOException(TakenOverUnit.UNFINISHED + " is damaged: see \"Go back\" in docs/take-over.md", e);
         }
     }
 
@@ -40,7 +38,7 @@ record UnfinishedTakeOver(
     }
 
     void write(Host host) throws IOException {
-        host.machine().put(FILE, Json.text(this), Access.PRIVATE);
+        host.machine().put(TakenOverUnit.UNFINISHED, Json.text(this), Access.PRIVATE);
     }
 
     String memberFile() {

@@ -1,4 +1,4 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
@@ -13,6 +13,13 @@ import io.etcdaws.node.rules.setup.Tls;
 import io.etcdaws.node.rules.takeover.Derivation;
 import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.EtcdUser;
+import io.etcdaws.node.setup.EtcdutlCheck;
+import io.etcdaws.node.setup.GivenOptions;
+import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.SettingsCheck;
+import io.etcdaws.node.setup.SetupPlan;
+import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Misuse;
 import java.io.IOException;
@@ -38,10 +45,11 @@ record TakeOverPlan(
         Derivation derived,
         List<SetupPlan.File> files,
         SetupPlan setup,
-        Host.Cluster cluster,
+        TakeOverCluster cluster,
         Survey survey) {
     /** The given options follow the derived ones, and so override them. */
-    static TakeOverPlan make(Host host, List<String> given) throws IOException, CommandFailed, Misuse {
+    static TakeOverPlan make(Host host, List<String> given, TakeOver.Connector clusters)
+            throws IOException, CommandFailed, Misuse {
         ForeignEtcd etcd = ForeignEtcd.find(host);
         if (Files.exists(host.path(StoredOptions.FILE))) {
             throw Host.failure(
@@ -70,8 +78,8 @@ record TakeOverPlan(
                 .filter(it -> Files.exists(host.path(it.path())))
                 .map(it -> it.path() + " would be replaced. Move it away")
                 .toList());
-        Host.Cluster cluster =
-                host.cloud().cluster(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
+        TakeOverCluster cluster =
+                clusters.connect(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
         Survey survey = cluster.survey();
         Host.refuse(survey.whyNotReady().map(Wording::unchangedBecause));
         long needed = 2 * survey.own().database().size();

@@ -1,4 +1,4 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
@@ -8,6 +8,8 @@ import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.Retreat;
 import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.DataSearch;
+import io.etcdaws.node.setup.Host;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Retry;
@@ -35,7 +37,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
     }
 
     /** Starts etcd the new way, unless it runs. The takeover is final when the member is back. */
-    void complete(Host.Cluster cluster) throws IOException, CommandFailed {
+    void complete(TakeOverCluster cluster) throws IOException, CommandFailed {
         start(Units.ETCD);
         Optional<String> why = whyNotBack(Units.ETCD, cluster);
         if (why.isPresent()) {
@@ -48,14 +50,14 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
                     "another program has started etcd with its old settings",
                     Fix.of("pause all that starts etcd, such as a watchdog or a configuration agent"));
         }
-        delete(UnfinishedTakeOver.FILE);
+        delete(TakenOverUnit.UNFINISHED);
     }
 
     private boolean runsTheNewWay() throws IOException {
         return TakenOverUnit.hasStarted(new ForeignEtcd(host, host.systemd().etcdProcess(), Units.ETCD).environment());
     }
 
-    private Retreat.Serves howItServes(Host.Cluster cluster) throws IOException {
+    private Retreat.Serves howItServes(TakeOverCluster cluster) throws IOException {
         if (whyNotServing(Units.ETCD, cluster).isPresent()) {
             return Retreat.Serves.NOT;
         }
@@ -68,7 +70,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         host.systemd().require("--no-block", "start", unit);
     }
 
-    private Optional<String> whyNotBack(String unit, Host.Cluster cluster) throws IOException {
+    private Optional<String> whyNotBack(String unit, TakeOverCluster cluster) throws IOException {
         Retry retry = Retry.within(UNTIL_BACK, PAUSE);
         int looks = 0;
         while (true) {
@@ -87,7 +89,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         }
     }
 
-    private Optional<String> whyNotServing(String unit, Host.Cluster cluster) throws IOException {
+    private Optional<String> whyNotServing(String unit, TakeOverCluster cluster) throws IOException {
         if (!host.systemd().isActive(unit)) {
             return Optional.of(unit + " is not ready");
         }
@@ -100,16 +102,16 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
     }
 
     /** Returns in which state that leaves the node. */
-    String goBack(Host.Cluster cluster) throws IOException {
+    String goBack(TakeOverCluster cluster) throws IOException {
         return isOn() ? retreat(cluster, false) : runOldUnit(cluster);
     }
 
-    private String retreat(Host.Cluster cluster, boolean stopped) throws IOException {
+    private String retreat(TakeOverCluster cluster, boolean stopped) throws IOException {
         return switch (Retreat.next(howItServes(cluster), hasItsData(), stopped)) {
             case KEEP_SERVING -> "The member serves with the new settings, so they stay";
             case KEEP_NEW_SETTINGS -> {
                 start(Units.ETCD);
-                delete(UnfinishedTakeOver.FILE);
+                delete(TakenOverUnit.UNFINISHED);
                 yield "The member's data was replaced meanwhile. The new settings stay, because the old unit could form a second cluster";
             }
             case STOP_NEW_UNIT -> {
@@ -124,7 +126,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         };
     }
 
-    private String runOldUnit(Host.Cluster cluster) throws IOException {
+    private String runOldUnit(TakeOverCluster cluster) throws IOException {
         restoreOldUnit();
         return whyNotBack(record.unit(), cluster)
                 .map(why -> "The old " + record.unit() + " is in place, but " + why)
@@ -150,7 +152,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         }
         delete(record.memberFile());
         host.systemd().require("daemon-reload");
-        delete(UnfinishedTakeOver.FILE);
+        delete(TakenOverUnit.UNFINISHED);
     }
 
     private void delete(String file) throws IOException {

@@ -1,4 +1,4 @@
-package io.etcdaws.node.setup;
+package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Passwords;
@@ -9,6 +9,10 @@ import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.NodeChange;
+import io.etcdaws.node.setup.OwnCommands;
+import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.Links;
 import io.etcdaws.platform.files.SharedFile;

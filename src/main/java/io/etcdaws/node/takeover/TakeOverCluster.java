@@ -1,0 +1,33 @@
+package io.etcdaws.node.takeover;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.platform.cli.Session;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** The cluster that is taken over, and its group. */
+public interface TakeOverCluster {
+    interface Opener {
+        /** The cluster as etcd-aws sees it with these variables of its settings file, in a run with these options. */
+        TakeOverCluster connect(Session session, SetupOptions options, Map<String, String> settings) throws IOException;
+    }
+
+    Survey survey();
+
+    /** Asks both ports, and needs no AWS. */
+    PeerState probe(Address address);
+
+    void tag(String group, ClusterTag tag);
+
+    /** Tries once to take the membership lock, which expires by itself. Returns its other holder, if it has one. */
+    Optional<String> lock(Duration time) throws IOException;
+
+    /** Releases the lock, if this node has it and can do so. */
+    void unlock();
+}
