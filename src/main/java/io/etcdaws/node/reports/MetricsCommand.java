@@ -2,6 +2,7 @@ package io.etcdaws.node.reports;
 
 import io.etcdaws.node.rules.reports.AlarmMetrics;
 import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.MetricsUrl;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -11,19 +12,27 @@ import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.http.DirectHttp;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Sends the metrics for the alarms to CloudWatch. It is a process of its own, so that it also reports a dead periodic mode. */
-public final class MetricsCommand implements Change<MetricsCommand.Plan> {
+public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand.Plan> {
     private static final Option<Boolean> PRINT = Option.flag("--print", "Print the metrics instead of sending them.");
 
     record Plan(String group, Map<String, Long> metrics) {}
+
+    public MetricsCommand() {
+        this(Path.of(Layout.ETCD_SETTINGS));
+    }
 
     @Override
     public Usage usage() {
@@ -32,7 +41,7 @@ public final class MetricsCommand implements Change<MetricsCommand.Plan> {
                         "Send the metrics for the alarms to CloudWatch. etcd-aws-metrics.timer runs this every minute.")
                 .withDetails(
                         "Asks periodic mode (ETCD_AWS_MANAGEMENT_ADDRESS, default 127.0.0.1:2378) and etcd"
-                                + " (ETCD_LISTEN_METRICS_URLS, default http://127.0.0.1:2381). The namespace is etcd-aws, and the"
+                                + " (ETCD_LISTEN_METRICS_URLS, also from /etc/etcd-aws/etcd.env; default http://127.0.0.1:2381). The namespace is etcd-aws, and the"
                                 + " dimension Group is ETCD_AWS_GROUP_NAME.",
                         "Ready, HasLeader, Converged, BackedUp and DataDiffers are 0 or 1. Recovered is 1 for three hours after an automatic recovery."
                                 + " With TLS, CertificateDays is the days until the"
@@ -59,13 +68,14 @@ public final class MetricsCommand implements Change<MetricsCommand.Plan> {
         return new Plan(environment.require("ETCD_AWS_GROUP_NAME", "/etc/etcd-aws/metrics.env"), measure(environment));
     }
 
-    private static Map<String, Long> measure(UnitEnvironment environment) {
+    private Map<String, Long> measure(UnitEnvironment environment) {
         String management =
                 "http://" + environment.find("ETCD_AWS_MANAGEMENT_ADDRESS").orElse("127.0.0.1:2378");
         String etcd = environment
-                .find("ETCD_LISTEN_METRICS_URLS")
-                .orElse("http://127.0.0.1:2381")
-                .split(",", 2)[0];
+                .find(MetricsUrl.VARIABLE)
+                .or(this::urlsOfEtcd)
+                .flatMap(MetricsUrl::among)
+                .orElse(MetricsUrl.DEFAULT);
         var ready = DirectHttp.fetch(management + "/health/ready");
         var ofEtcdAws = DirectHttp.fetch(management + "/metrics");
         var ofEtcd = DirectHttp.fetch(etcd + "/metrics");
@@ -76,6 +86,18 @@ public final class MetricsCommand implements Change<MetricsCommand.Plan> {
                 Instant.now()));
         volumeUsed(environment).ifPresent(percent -> metrics.put("DataVolumeUsed", percent));
         return metrics;
+    }
+
+    /** A broken file must not stop the report of the other metrics. HasLeader is then 0, unless etcd has the default port. */
+    private Optional<String> urlsOfEtcd() {
+        try {
+            return EnvironmentFile.read(etcdSettings).assignments().stream()
+                    .filter(it -> it.name().equals(MetricsUrl.VARIABLE))
+                    .map(EnvironmentFile.Assignment::value)
+                    .reduce((earlier, later) -> later);
+        } catch (ConfigurationException e) {
+            return Optional.empty();
+        }
     }
 
     /** Asks the file system, because a full volume stops etcd. Empty if this machine has no data directory. */

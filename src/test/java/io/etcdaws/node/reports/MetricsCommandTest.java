@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.startup.wiring.CommandLines;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,20 @@ class MetricsCommandTest {
         commandLines.environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", "127.0.0.1:" + ScriptedServer.refusingPort());
         commandLines.run("metrics --print");
         assertEquals("Ready 0\nHasLeader 1\nConverged 0\n", commandLines.results());
+    }
+
+    @Test
+    void etcdIsAskedAtTheFirstPlainUrlOfItsSettings(@TempDir Path directory) throws IOException {
+        Path settings = Files.writeString(
+                directory.resolve("etcd.env"),
+                "ETCD_LISTEN_METRICS_URLS=https://127.0.0.1:1,http://:" + node.port() + "/etcd\n");
+        CommandLines onMember = new CommandLines(() -> List.of(new MetricsCommand(settings)));
+        onMember.environment.putAll(commandLines.environment);
+        onMember.environment.remove("ETCD_LISTEN_METRICS_URLS");
+
+        onMember.run("metrics --print");
+
+        assertEquals(WELL, onMember.results());
     }
 
     @Test
