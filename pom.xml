@@ -38,6 +38,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
 
     <junit.version>5.14.5</junit.version>
     <archunit.version>1.5.0</archunit.version>
@@ -236,6 +237,12 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
+    </dependency>
+    <!-- Parses etcd's configuration file for a takeover. It reads YAML 1.1, as etcd does. -->
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

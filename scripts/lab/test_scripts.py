@@ -45,7 +45,7 @@ class UnitsTest(unittest.TestCase):
     def test_rootRunsNothingThatEtcdsUserCanChange(self) -> None:
         units = {path.relative_to(SCRIPTS / "node"): path.read_text() for path in (SCRIPTS / "node").rglob("*.*") if path.is_file()}
         as_root = {str(name) for name, text in units.items() if "[Service]" in text and "\nUser=etcd\n" not in text}
-        self.assertEqual({"etcd-gateway-restart.service", "etcd-aws-certificates.service", "etcd-aws-renew.service", "etcd-aws-archive.service"}, as_root)
+        self.assertEqual({"etcd-gateway-restart.service", "etcd-aws-certificates.service", "etcd-aws-renew.service", "etcd-aws-archive.service", "etcd-aws-copies.service"}, as_root)
         self.assertNotRegex(units[Path("etcd-gateway-restart.service")], "Environment|/var/|/run/|/etc/")
         for name, text in units.items():
             self.assertNotRegex(text, r"(?m)^Exec\w*=[-@:]*[+!]", str(name))

@@ -64,8 +64,9 @@ class SingleSignOnTest(DirectoryTest):
             self.assertIn("log in again", self.etcd_aws(*command.split(), code=None, AWS_PROFILE=profile))
             self.assertEqual(set(), self.signers)
 
-    def test_aStartOfEtcdLoadsNothingOfIt(self) -> None:
+    def test_aStartOfEtcdLoadsNothingOfItAndNoYaml(self) -> None:
         files = {"ETCD_AWS_PEERS_FILE_PATH": f"{self.directory}/peers", "ETCD_AWS_ETCD_DATA_DIR": f"{self.directory}/data"}
         self.etcd_aws("--once", code=0, AWS_EC2_METADATA_DISABLED="false", ETCD_AWS_BOOTSTRAP_STABLE_MARGIN="1ms", **files)
         self.assertTrue("InstanceProfileCredentialsProvider" in self.classes())
         self.assertEqual([], re.findall(SSO_CLASSES + r"\S+", self.classes()))
+        self.assertEqual([], re.findall(r"org\.yaml\.\S+", self.classes()))

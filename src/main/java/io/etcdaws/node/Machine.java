@@ -23,6 +23,7 @@ public record Machine(Path root, Programs programs) {
     public record Access(String owner, String mode) {
         public static final Access PUBLIC = new Access("root:root", "rw-r--r--");
         public static final Access PRIVATE = new Access("root:root", "rw-------");
+        public static final Access FOR_ETCD = new Access("root:etcd", "rw-r-----");
         public static final Access PROGRAM = new Access("root:root", "rwxr-xr-x");
     }
 

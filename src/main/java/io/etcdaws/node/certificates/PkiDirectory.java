@@ -26,7 +26,6 @@ import java.util.Set;
 /** The directory with a node's certificates. Taking its lock makes it root's, so that etcd's user cannot put a link there during a write. */
 record PkiDirectory(Machine machine) {
     private static final Machine.Access DIRECTORY = new Machine.Access("root:etcd", "rwxr-x---");
-    private static final Machine.Access SECRET = new Machine.Access("root:etcd", "rw-r-----");
     private static final String DATA = "/var/lib/etcd/member";
     private static final String OLD = ".old";
 
@@ -72,7 +71,10 @@ record PkiDirectory(Machine machine) {
             Machine staged = new Machine(scratch.path(), machine.programs());
             for (Replacement replacement : replacements) {
                 PkiFile file = replacement.file();
-                staged.put(file.name(), replacement.content(), file.isSecret() ? SECRET : Machine.Access.PUBLIC);
+                staged.put(
+                        file.name(),
+                        replacement.content(),
+                        file.isSecret() ? Machine.Access.FOR_ETCD : Machine.Access.PUBLIC);
                 if (Files.exists(machine.path(file.path()), LinkOption.NOFOLLOW_LINKS)) {
                     DurableFiles.link(staged.path(file.name() + OLD), machine.path(file.path()));
                 }

@@ -3,7 +3,9 @@ package io.etcdaws.node.setup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Units;
@@ -14,11 +16,13 @@ import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.Links;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -52,6 +56,7 @@ public final class Installer {
                 .ifPresent(release -> changes.add(
                         new NodeChange("install etcd from " + release.source(), back -> installEtcd(release, back))));
         changes.add(writing(plan.stored()));
+        copying().ifPresent(changes::add);
         if (plan.tls().isOn()) {
             changes.add(new NodeChange(
                     "renew the certificates in " + Layout.PKI + " if they are missing or due", this::renew));
@@ -101,6 +106,25 @@ public final class Installer {
         }
     }
 
+    /** An image may get the originals when it boots. Their unit then copies them before etcd starts. */
+    private Optional<NodeChange> copying() {
+        List<String> originals = plan.copies().stream()
+                .filter(file -> options.starts() || Files.exists(host.path(file)))
+                .toList();
+        return originals.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new NodeChange(KeyCopies.describe(originals), back -> copy(originals, back)));
+    }
+
+    private void copy(List<String> originals, WayBack back) throws IOException {
+        KeyCopier copier = new KeyCopier(host.machine());
+        Map<String, byte[]> outdated = copier.outdated(originals);
+        for (String copy : outdated.keySet()) {
+            back.keep(copy);
+        }
+        changed.addAll(copier.write(outdated));
+    }
+
     private NodeChange writing(File file) {
         return new NodeChange(file.lines(), back -> put(file, back));
     }
@@ -139,8 +163,11 @@ public final class Installer {
             }
         }
         giveToEtcd(Layout.STATE, "rwxr-xr-x", back);
-        back.keep(Layout.PEERS_FILE);
-        host.machine().link(Layout.PEERS_FILE, Layout.STATE + "/etcd-peers");
+        // A described member does not read that path, so the operator's file stays for the old unit.
+        if (!options.describesMember() || !Files.exists(host.path(Layout.PEERS_FILE), LinkOption.NOFOLLOW_LINKS)) {
+            back.keep(Layout.PEERS_FILE);
+            host.machine().link(Layout.PEERS_FILE, Layout.STATE_PEERS_FILE);
+        }
     }
 
     /** Another program may need a directory that has content. */

@@ -90,8 +90,9 @@ public record RunningEtcd(Host host, long process) {
 
     /** Where etcd is installed, or will be: the release, or else the package of the distribution. */
     public static String installedPath(Host host) {
-        String packaged = "/usr/bin/etcd";
-        return !Files.exists(host.path(Layout.ETCD)) && Files.exists(host.path(packaged)) ? packaged : Layout.ETCD;
+        return !Files.exists(host.path(Layout.ETCD)) && Files.exists(host.path(Layout.PACKAGED_ETCD))
+                ? Layout.PACKAGED_ETCD
+                : Layout.ETCD;
     }
 
     Restart planRestart(Optional<Path> newEtcd, boolean settingsChange, Tls tls, String data)

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.setup.EtcdHelp;
 import io.etcdaws.node.rules.setup.Forwarder;
+import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 /** Refuses settings with which etcd or etcd-aws would not start. Writes only to the host's private directory. */
 public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
     private static final String CA_BUNDLE = "(ETCD_AWS_)?AWS_CA_BUNDLE";
-    private static final String INPUT_FILE = "ETCD_.*(CA|CERT|KEY|CRL|PASSWORD|TOKEN)_FILE|" + CA_BUNDLE;
+    private static final String INPUT_FILE = KeyCopies.FILE_VARIABLE + "|" + CA_BUNDLE;
 
     /** Periodic mode reads one file. One-shot mode runs in etcd's unit, and also gets the variables of etcd. */
     void requireLoadable() throws IOException, Misuse {
@@ -92,7 +93,9 @@ public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
         if (tls.isOn() && Stream.of(PkiFile.values()).anyMatch(own -> own.path().equals(file))) {
             return true;
         }
-        if (Files.isRegularFile(host.path(file)) && EtcdUser.of(host.machine()).passes("-r", file)) {
+        boolean canBeCopied = options.describesMember() && !tls.isOn() && name.matches(KeyCopies.FILE_VARIABLE);
+        if (Files.isRegularFile(host.path(file))
+                && (canBeCopied || EtcdUser.of(host.machine()).passes("-r", file))) {
             return false;
         }
         String problem = "etcd's user cannot read " + file + ", which " + name + " names";

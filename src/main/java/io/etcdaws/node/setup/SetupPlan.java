@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param clock the files for the time service; each one's service restarts if it changes
  * @param stored the options for {@code --again}
  * @param files the settings and the units
+ * @param copies the originals of the {@link KeyCopies}
  * @param setAside what the first release has left
  */
 public record SetupPlan(
@@ -30,6 +31,7 @@ public record SetupPlan(
         Optional<EtcdRelease> etcd,
         File stored,
         List<File> files,
+        List<String> copies,
         Units units,
         List<String> setAside,
         Restart restart) {

@@ -6,12 +6,16 @@ import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Forwarder;
+import io.etcdaws.node.rules.setup.InstalledUnit;
+import io.etcdaws.node.rules.setup.InstalledUnit.Decision;
+import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Mistakes;
 import io.etcdaws.node.rules.setup.Restart;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.UnitOverride;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
@@ -25,9 +29,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** Makes all checks of {@code setup}, and its plan. Writes only to the host's private directory. */
-public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
+/**
+ * Makes all checks of {@code setup}, and its plan. Writes only to the host's private directory.
+ *
+ * @param ranAsRoot whether this run takes over an etcd of root, whose installer may give its next keys to root alone
+ */
+public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, boolean ranAsRoot) {
     private static final String PACKAGED_UNITS = Layout.PROGRAM + "/systemd";
     private static final String EC2_TIME = "169.254.169.123";
 
@@ -36,7 +45,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
             List.of(Layout.LAUNCHER, Layout.BINARIES, Layout.PKI, FirstRelease.REPLACED, "/etc/sysconfig");
 
     public SetupPlanner(Host host, SetupOptions options) {
-        this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)));
+        this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)), false);
     }
 
     public void checkUsage() throws IOException, CommandFailed, Misuse {
@@ -90,13 +99,20 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
         }
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
+        boolean lacksUnit =
+                new InstalledUnitReader(host).find().isEmpty() && Files.exists(host.path(Layout.PACKAGED_ETCD));
         Units units = Units.of(
                 options,
                 tls,
                 proxy.forwarder(),
-                hasEtcd && !takenOver,
+                (hasEtcd || lacksUnit) && !takenOver,
                 host.systemd().isEnabled(Units.ONCE));
-        List<File> files = files(tls, proxy.forwarder(), units);
+        List<String> copies = copies(tls);
+        if (!copies.isEmpty()) {
+            units = units.withCopies();
+        }
+        List<File> files = settings(tls, proxy.forwarder(), copies);
+        files.addAll(unitFiles(units, overridesUnit(tls, hasEtcd, lacksUnit)));
         requireOnlyRootWrites(files, units);
         Restart restart = Restart.NONE;
         if (options.restartLimit().isPresent() && !options.isProxy()) {
@@ -119,6 +135,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
                 etcd,
                 file(StoredOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
                 files,
+                copies,
                 units,
                 new FirstRelease(host).filesToSetAside(),
                 restart);
@@ -134,12 +151,73 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
         }
     }
 
-    private List<File> files(Tls tls, Forwarder forwarder, Units units) throws IOException {
-        List<File> files = new ArrayList<>();
-        for (Map.Entry<String, String> settings :
-                SettingsFiles.of(options, tls, forwarder).entrySet()) {
-            files.add(file(settings.getKey(), settings.getValue(), Access.PUBLIC));
+    /** Once etcd uses copies, it keeps them, because the next renewal may take its access away again. */
+    private List<String> copies(Tls tls) throws IOException {
+        if (!options.describesMember() || tls.isOn()) {
+            return List.of();
         }
+        List<String> originals = KeyCopies.originalsIn(options);
+        boolean needed = ranAsRoot || Files.exists(host.path(KeyCopies.LIST));
+        EtcdUser user = EtcdUser.of(host.machine());
+        for (String file : originals) {
+            needed = needed || !user.passes("-r", file);
+        }
+        return needed ? originals : List.of();
+    }
+
+    /** Whether this node needs the {@link UnitOverride}. The switch of a takeover already has its content. */
+    private boolean overridesUnit(Tls tls, boolean hasOwnEtcd, boolean lacksUnit) throws IOException, CommandFailed {
+        if (options.isProxy() || takenOver) {
+            return false;
+        }
+        InstalledUnitReader reader = new InstalledUnitReader(host);
+        Decision decision = reader.read(hasOwnEtcd ? Optional.empty() : reader.find())
+                .decide(
+                        options,
+                        tls,
+                        nodeState(),
+                        lacksUnit || options.describesMember() || Files.exists(host.path(UnitOverride.FILE)));
+        if (decision instanceof Decision.Refuse refusal) {
+            throw Host.failure(refusal.problem());
+        }
+        Decision.Accept accepted = (Decision.Accept) decision;
+        if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(Layout.PACKAGED_ETCD))) {
+            throw Host.failure(
+                    Wording.unchanged("there is no etcd in " + Layout.BINARIES + " or /usr/bin"),
+                    Fix.of("install etcd, link it there, or add --etcd VERSION"));
+        }
+        accepted.warning().ifPresent(it -> host.say("warning: " + it));
+        return accepted.overrides();
+    }
+
+    private InstalledUnit.NodeState nodeState() throws IOException {
+        if (!new DataSearch(host).hasMember(options.dataDirectory())) {
+            return InstalledUnit.NodeState.WITHOUT_DATA;
+        }
+        return Files.exists(host.path(FirstRelease.lastOptions(host.machine())))
+                ? InstalledUnit.NodeState.OWN_MEMBER
+                : InstalledUnit.NodeState.FOREIGN_MEMBER;
+    }
+
+    private List<File> settings(Tls tls, Forwarder forwarder, List<String> copies) throws IOException {
+        List<File> files = new ArrayList<>();
+        SetupOptions used = copies.isEmpty() ? options : KeyCopies.usedBy(options);
+        for (Map.Entry<String, String> settings :
+                SettingsFiles.of(used, tls, forwarder).entrySet()) {
+            // The URL of etcd's proxy may have a password.
+            boolean secret = settings.getKey().equals(Layout.ETCD_SETTINGS)
+                    && settings.getValue().contains("@");
+            files.add(file(settings.getKey(), settings.getValue(), secret ? Access.FOR_ETCD : Access.PUBLIC));
+        }
+        if (!copies.isEmpty() || Files.exists(host.path(KeyCopies.LIST))) {
+            files.add(file(
+                    KeyCopies.LIST, copies.stream().map(it -> it + "\n").collect(Collectors.joining()), Access.PUBLIC));
+        }
+        return files;
+    }
+
+    private List<File> unitFiles(Units units, boolean overrides) throws IOException {
+        List<File> files = new ArrayList<>();
         Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
                 .flatMap(SnapshotLocations::parseSetting)
                 .filter(location -> location.getScheme().equals("file"))
@@ -154,10 +232,17 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver) {
         }
         for (String unit : units.copied()) {
             String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));
-            files.add(
-                    takenOver && unit.equals(Units.DROP_IN)
-                            ? file(TakenOverUnit.SWITCH, TakenOverUnit.dropIn(content, options), Access.PUBLIC)
-                            : file(Layout.UNITS + "/" + unit, content, Access.PUBLIC));
+            String path = Layout.UNITS + "/" + unit;
+            if (!unit.equals(Units.DROP_IN) || !(takenOver || overrides)) {
+                files.add(file(path, content, Access.PUBLIC));
+            } else if (takenOver) {
+                files.add(file(TakenOverUnit.SWITCH, TakenOverUnit.dropIn(content, options), Access.PUBLIC));
+            } else {
+                files.add(file(UnitOverride.FILE, UnitOverride.of(content, options), Access.PUBLIC));
+                if (Files.exists(host.path(path))) {
+                    files.add(file(path, UnitOverride.IN_PLACE_OF_USUAL, Access.PUBLIC));
+                }
+            }
         }
         return files;
     }

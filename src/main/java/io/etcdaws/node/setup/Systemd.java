@@ -73,7 +73,7 @@ public record Systemd(Programs programs) {
     }
 
     boolean runs(String unit) throws IOException {
-        return programs.require("systemctl", "show", "-P", "ActiveState", unit).matches("active|activating|reloading");
+        return property("ActiveState", unit).matches("active|activating|reloading");
     }
 
     public boolean isEnabled(String unit) throws IOException {
@@ -100,7 +100,8 @@ public record Systemd(Programs programs) {
                 Long.parseLong(programs.require("date", "-d", property("ExecMainStartTimestamp", unit), "+%s")));
     }
 
+    /** The short option -P requires systemd 246. */
     public String property(String name, String unit) throws IOException {
-        return programs.require("systemctl", "show", "-P", name, unit);
+        return programs.require("systemctl", "show", "--value", "-p", name, unit);
     }
 }

@@ -6,6 +6,7 @@ import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.NeededFile;
 import io.etcdaws.node.rules.takeover.OldUnit;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdUser;
 import io.etcdaws.node.setup.Host;
 import io.etcdaws.node.setup.RunningEtcd;
@@ -102,6 +103,19 @@ record ForeignEtcd(Host host, long process, String unit) {
         return targetOf("exe").replace(" (deleted)", "");
     }
 
+    /** The path with which the unit has started the program. It may be a link, which an upgrade changes. */
+    String programOfUnit() throws IOException {
+        String word = wordsOf("cmdline").findFirst().orElse("");
+        Stream<String> directories = word.contains("/")
+                ? Stream.of(workingDirectory())
+                : Stream.of(environment().getOrDefault("PATH", "").split(":"));
+        return directories
+                .map(directory -> Path.of(directory).resolve(word).normalize().toString())
+                .filter(path -> path.startsWith("/") && Files.isRegularFile(host.path(path)))
+                .findFirst()
+                .orElse(program());
+    }
+
     String workingDirectory() throws IOException {
         return targetOf("cwd");
     }
@@ -117,6 +131,10 @@ record ForeignEtcd(Host host, long process, String unit) {
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, second) -> first));
     }
 
+    Map<String, String> runtimeVariables() throws IOException {
+        return TakenOverUnit.ofRuntime(environment(), host.programs().require("nproc"));
+    }
+
     boolean isRoot() throws IOException {
         return status("Uid").equals("0");
     }
@@ -124,15 +142,16 @@ record ForeignEtcd(Host host, long process, String unit) {
     /** By path, the links with which systemd and etcd-aws find the program and its tools. */
     Map<String, String> links() throws IOException {
         Map<String, String> links = new TreeMap<>();
-        for (String name : List.of("etcd", "etcdctl", "etcdutl")) {
-            String file = name.equals("etcd")
-                    ? program()
-                    : Path.of(program()).resolveSibling(name).toString();
-            String link = Layout.BINARIES + "/" + name;
-            if (!file.equals("/usr/bin/" + name)
-                    && Files.exists(host.path(file))
-                    && !Files.exists(host.path(link), LinkOption.NOFOLLOW_LINKS)) {
-                links.put(link, file);
+        for (String link : Layout.PROGRAMS_OF_ETCD) {
+            String name = link.substring(link.lastIndexOf('/') + 1);
+            Optional<String> file = link.equals(Layout.ETCD)
+                    ? Optional.of(programOfUnit())
+                    : Stream.of(programOfUnit(), program())
+                            .map(etcd -> Path.of(etcd).resolveSibling(name).toString())
+                            .filter(tool -> Files.exists(host.path(tool)))
+                            .findFirst();
+            if (!Files.exists(host.path(link), LinkOption.NOFOLLOW_LINKS)) {
+                file.filter(it -> !it.equals("/usr/bin/" + name)).ifPresent(it -> links.put(link, it));
             }
         }
         return links;
@@ -146,6 +165,9 @@ record ForeignEtcd(Host host, long process, String unit) {
             found.add(
                     next
                             + " would run, but it differs from the etcd that runs now. Restart etcd with that program, or put the old one there");
+        } else if (!follows(next, programOfUnit()) && !follows(programOfUnit(), next)) {
+            found.add(next + " would run in place of " + programOfUnit()
+                    + ", so an upgrade of that program would have no effect. Move " + next + " away");
         }
         if (!isRoot() && !status("Uid").equals(EtcdUser.of(host.machine()).user())) {
             found.add("etcd runs as the user " + status("Uid")
@@ -153,7 +175,7 @@ record ForeignEtcd(Host host, long process, String unit) {
         }
         OldUnit old = readUnit();
         List<String> changed = new ArrayList<>();
-        for (String file : old.filesOfStart(program())) {
+        for (String file : old.filesOfStart(programOfUnit())) {
             if (mayHaveChanged(file)) {
                 changed.add(file);
             }
@@ -164,12 +186,37 @@ record ForeignEtcd(Host host, long process, String unit) {
                     "the script of " + unit
                             + " has a trap, which may change the members or the data when etcd stops. Let the script start etcd with exec");
         }
-        if (!unit.equals(Units.ETCD)
-                && !host.systemd().property("FragmentPath", Units.ETCD).isEmpty()) {
+        if (!unit.equals(Units.ETCD) && hasOtherUnitNamedEtcd()) {
             found.add(Units.ETCD + " must take the place of " + unit
                     + ", but there is another unit with that name. Remove it");
         }
         return found;
+    }
+
+    /** An earlier takeover may have left its own. */
+    private boolean hasOtherUnitNamedEtcd() throws IOException {
+        String file = host.systemd().property("FragmentPath", Units.ETCD);
+        return !file.isEmpty()
+                && !host.machine()
+                        .read(file)
+                        .orElse("")
+                        .equals(TakenOverUnit.replacing(unit).get(file));
+    }
+
+    /** Whether a change of the second path also changes the first one. */
+    private boolean follows(String path, String other) throws IOException {
+        Path from = host.path(path);
+        Path target = Files.isSymbolicLink(from) ? from.resolveSibling(Files.readSymbolicLink(from)) : from;
+        return isSameEntry(from, host.path(other))
+                || isSameEntry(target, host.path(other))
+                || target.equals(Path.of(other));
+    }
+
+    /** /bin may be a link to /usr/bin. */
+    private static boolean isSameEntry(Path one, Path other) throws IOException {
+        return one.endsWith(other.getFileName())
+                && Files.exists(one)
+                && Files.isSameFile(one.resolveSibling(""), other.resolveSibling(""));
     }
 
     /** Whether a file may differ from the one that etcd has started with. For a deleted file, only its directory shows that. */

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -96,7 +97,9 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
                         plan.shownSettings(),
                         steps,
                         NewInstance.of(
-                                plan.setup().options(), plan.survey().own().version())));
+                                plan.setup().options(),
+                                plan.survey().own().version(),
+                                links(plan.etcd().links()))));
     }
 
     private static Report report(List<String> lines, Shown shown) {
@@ -201,7 +204,19 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
                         .results()
                         .findFirst()
                         .map(it -> it.group(1))
-                        .orElse("VERSION"));
+                        .orElse("VERSION"),
+                links(Map.of()));
+    }
+
+    /** The targets of the links to etcd's programs, with those that are still to come. */
+    private Map<String, String> links(Map<String, String> coming) throws IOException {
+        Map<String, String> links = new TreeMap<>(coming);
+        for (String link : Layout.PROGRAMS_OF_ETCD) {
+            if (Files.isSymbolicLink(host().path(link))) {
+                links.put(link, Files.readSymbolicLink(host().path(link)).toString());
+            }
+        }
+        return links;
     }
 
     private Host host() {

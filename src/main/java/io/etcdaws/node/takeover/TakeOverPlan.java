@@ -5,9 +5,10 @@ import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Wording;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.certificates.KeyCopier;
+import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingChanges;
-import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.Tls;
 import io.etcdaws.node.rules.takeover.Derivation;
@@ -58,7 +59,12 @@ record TakeOverPlan(
         }
         UsedOptions used = UsedOptions.of(etcd);
         Derivation derived = new Derivation(used.options(), etcd.workingDirectory());
-        refuse(Stream.of(etcd.obstacles(), derived.obstacles(), inaccessible(etcd, derived), misplaced(etcd, derived))
+        refuse(Stream.of(
+                        etcd.obstacles(),
+                        used.obstacles(),
+                        derived.obstacles(),
+                        inaccessible(etcd, derived),
+                        misplaced(etcd, derived))
                 .flatMap(List::stream)
                 .distinct()
                 .toList());
@@ -70,14 +76,13 @@ record TakeOverPlan(
         new EtcdutlCheck(host, linked).warn();
         List<String> words = new ArrayList<>();
         derived.settings().forEach(it -> words.addAll(List.of(it.option(), it.name() + "=" + it.value())));
+        etcd.runtimeVariables().forEach((name, value) -> words.addAll(List.of("--etcd-set", name + "=" + value)));
         words.addAll(given);
         SetupOptions options = GivenOptions.of(words);
-        SetupPlan setup = new SetupPlanner(host, options, true).plan(true);
+        SetupPlan setup = new SetupPlanner(host, options, true, etcd.isRoot()).plan(true);
+        new KeyCopier(host.machine()).outdated(setup.copies()); // It must be able to read them.
         List<SetupPlan.File> files = filesOf(etcd, setup);
-        refuse(files.stream()
-                .filter(it -> Files.exists(host.path(it.path())))
-                .map(it -> it.path() + " would be replaced. Move it away")
-                .toList());
+        refuse(replaced(host, files));
         TakeOverCluster cluster =
                 clusters.connect(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
         Survey survey = cluster.survey();
@@ -89,6 +94,17 @@ record TakeOverPlan(
                     Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
         }
         return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, survey);
+    }
+
+    /** An earlier takeover may have left the same file. */
+    private static List<String> replaced(Host host, List<SetupPlan.File> files) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (SetupPlan.File file : files) {
+            if (!host.machine().read(file.path()).orElse(file.content()).equals(file.content())) {
+                found.add(file.path() + " would be replaced. Move it away");
+            }
+        }
+        return found;
     }
 
     private static long freeBytesAt(Path path) {
@@ -109,9 +125,8 @@ record TakeOverPlan(
         List<String> parents = Stream.concat(Stream.of(derived.dataDirectory()), derived.logDirectory().stream())
                 .map(it -> it.substring(0, it.lastIndexOf('/') + 1))
                 .toList();
-        List<String> found = new ArrayList<>(denied(user, "-r", "read", derived.filesToRead()));
-        found.addAll(denied(user, "-w", "write", derived.filesToWrite()));
-        found.addAll(denied(user, "-x", "run", List.of(etcd.program())));
+        List<String> found = new ArrayList<>(denied(user, "-w", "write", derived.filesToWrite()));
+        found.addAll(denied(user, "-x", "run", List.of(etcd.programOfUnit())));
         found.addAll(denied(user, "-x", "enter", parents));
         return found;
     }
@@ -158,10 +173,6 @@ record TakeOverPlan(
         setup.files().stream()
                 .filter(file -> !file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(files::add);
-        String runtime = SettingsFiles.withVariables(TakenOverUnit.ofRuntime(etcd.environment()));
-        if (!runtime.isEmpty()) {
-            files.add(new SetupPlan.File(TakenOverUnit.RUNTIME_SETTINGS, runtime, Access.PRIVATE, true, List.of()));
-        }
         TakenOverUnit.replacing(etcd.unit())
                 .forEach((path, text) -> files.add(new SetupPlan.File(path, text, Access.PUBLIC, true, List.of())));
         return files;
@@ -173,7 +184,14 @@ record TakeOverPlan(
                 derived.dataDirectory(),
                 survey.self().host(),
                 Survey.identityOf(survey.own()).orElseThrow(),
-                Stream.concat(files.stream().map(SetupPlan.File::path), etcd.links().keySet().stream())
+                Stream.of(
+                                files.stream().map(SetupPlan.File::path),
+                                setup.copies().stream().map(KeyCopies::copyOf),
+                                etcd.links().keySet().stream(),
+                                etcd.readUnit().conflictsWithNewUnit()
+                                        ? Stream.of(TakenOverUnit.maskOf(etcd.unit()))
+                                        : Stream.<String>empty())
+                        .flatMap(paths -> paths)
                         .toList());
     }
 
@@ -182,7 +200,7 @@ record TakeOverPlan(
         List<Derivation.Setting> all = new ArrayList<>();
         TakenOverUnit.ofMember(survey.member())
                 .forEach((name, value) -> all.add(new Derivation.Setting("keep", name, value, "the member list")));
-        TakenOverUnit.ofRuntime(etcd.environment())
+        etcd.runtimeVariables()
                 .forEach((name, value) -> all.add(new Derivation.Setting("keep", name, value, "etcd's environment")));
         Map<String, String> given = new LinkedHashMap<>(setup.options().settings());
         for (Derivation.Setting setting : derived.settings()) {
@@ -199,7 +217,7 @@ record TakeOverPlan(
 
     List<String> findings() throws IOException {
         List<String> lines = new ArrayList<>();
-        lines.add(etcd.unit() + " runs " + etcd.program() + " as member " + survey.member() + " of cluster "
+        lines.add(etcd.unit() + " runs " + etcd.programOfUnit() + " as member " + survey.member() + " of cluster "
                 + survey.own().cluster());
         shownSettings()
                 .forEach(it -> lines.add(
@@ -207,7 +225,7 @@ record TakeOverPlan(
         derived.leftOut()
                 .forEach(origin -> lines.add("  leave out " + origin + ": a member with data does not need it"));
         ignored.forEach(origin -> lines.add("  leave out " + origin + ": this etcd ignores it"));
-        etcd.readUnit().warnings(etcd.program()).forEach(it -> lines.add("warning: " + it));
+        etcd.readUnit().warnings(etcd.programOfUnit()).forEach(it -> lines.add("warning: " + it));
         lines.add(
                 survey.isAlone()
                         ? "warning: this is the only member, so clients cannot connect while etcd restarts"

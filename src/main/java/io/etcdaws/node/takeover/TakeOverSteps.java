@@ -4,6 +4,8 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Passwords;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.KeyCopier;
+import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.Units;
@@ -46,6 +48,12 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
                     back -> plan.cluster().tag(survey.group().name(), tag)));
         }
         plan.files().forEach(file -> changes.add(writing(file)));
+        List<String> originals = plan.setup().copies();
+        if (!originals.isEmpty()) {
+            KeyCopier copier = new KeyCopier(host.machine());
+            changes.add(
+                    new NodeChange(KeyCopies.describe(originals), back -> copier.write(copier.outdated(originals))));
+        }
         etcd.links()
                 .forEach((link, file) -> changes.add(new NodeChange(
                         "link " + link + " to " + file, back -> host.machine().link(link, file))));
@@ -73,6 +81,10 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
         plan.setup().files().stream()
                 .filter(file -> file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(file -> changes.add(writing(file)));
+        if (unit.masksOldUnit()) {
+            changes.add(new NodeChange(
+                    "mask " + etcd.unit() + ", which conflicts with " + Units.ETCD, back -> unit.maskOldUnit()));
+        }
         changes.add(new NodeChange(
                 "start etcd with the new settings, and wait until the member is back",
                 back -> unit.complete(plan.cluster())));

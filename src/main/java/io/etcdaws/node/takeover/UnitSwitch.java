@@ -4,6 +4,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.etcd.Address;
+import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.Retreat;
 import io.etcdaws.node.rules.takeover.Survey;
@@ -36,8 +37,20 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         return Files.exists(host.path(TakenOverUnit.SWITCH));
     }
 
+    boolean masksOldUnit() {
+        return record.files().contains(TakenOverUnit.maskOf(record.unit()));
+    }
+
+    /** Follows the switch. After a power failure between the two, neither unit starts until the takeover is repeated. */
+    void maskOldUnit() throws IOException {
+        host.machine().put(TakenOverUnit.maskOf(record.unit()), "", Access.PUBLIC);
+    }
+
     /** Starts etcd the new way, unless it runs. The takeover is final when the member is back. */
     void complete(TakeOverCluster cluster) throws IOException, CommandFailed {
+        if (masksOldUnit()) {
+            maskOldUnit();
+        }
         start(Units.ETCD);
         Optional<String> why = whyNotBack(Units.ETCD, cluster);
         if (why.isPresent()) {
@@ -142,6 +155,9 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         if (!new DataSearch(host).hasMember(record.dataDirectory())) {
             throw new IOException("there is no data in " + record.dataDirectory() + ", so " + record.unit()
                     + " was not started. Is its disk mounted?");
+        }
+        if (masksOldUnit()) {
+            delete(TakenOverUnit.maskOf(record.unit()));
         }
         start(record.unit());
         if (!record.unit().equals(Units.ETCD) && host.systemd().isEnabled(Units.ETCD)) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +24,9 @@ import java.util.stream.Stream;
  * The options that a running etcd has used. Its own program says which ones it knows, so no list of them can become outdated.
  *
  * @param ignored the origins of those that it was given, but has not used
+ * @param obstacles for those that it has used, but that cannot be kept
  */
-record UsedOptions(List<EtcdOption> options, List<String> ignored) {
+record UsedOptions(List<EtcdOption> options, List<String> ignored, List<String> obstacles) {
     /** etcd reads this variable before all options, and has no flag for it. */
     private static final String ARCHITECTURE = "unsupported-arch";
 
@@ -35,27 +37,38 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored) {
                 new ArrayList<>(Stream.ofNullable(given.remove(ARCHITECTURE)).toList());
         List<String> ignored = new ArrayList<>();
         EtcdOption file = given.remove("config-file");
-        Collection<EtcdOption> read = given.values();
         if (file != null) {
             OptionsFile content = readFile(
                     etcd, Path.of(etcd.workingDirectory()).resolve(file.value()).toString());
-            read.forEach(option -> ignored.add(option.origin()));
+            given.values().forEach(option -> ignored.add(option.origin()));
             ignored.addAll(content.ignored());
-            read = content.options();
+            used.addAll(content.options());
+            return new UsedOptions(used, ignored, content.obstacles());
         }
-        EtcdUser user = EtcdUser.of(etcd.host().machine());
-        for (EtcdOption option : read) {
-            // etcd checks its flags before it prints its version. The variable ETCD_VERSION means nothing to it.
-            if (option.name().equals("version")
-                    || user.run(etcd.program(), "--version", "--" + option.name())
-                            .errors()
-                            .contains("flag provided but not defined")) {
-                ignored.add(option.origin());
-            } else {
+        Set<String> flags = flagsAmong(given.keySet(), etcd);
+        for (EtcdOption option : given.values()) {
+            if (flags.contains(option.name())) {
                 used.add(option);
+            } else {
+                ignored.add(option.origin());
             }
         }
-        return new UsedOptions(used, ignored);
+        return new UsedOptions(used, ignored, List.of());
+    }
+
+    /** etcd checks its flags before it prints its version. The variable ETCD_VERSION means nothing to it. */
+    private static Set<String> flagsAmong(Collection<String> names, ForeignEtcd etcd) throws IOException {
+        EtcdUser user = EtcdUser.of(etcd.host().machine());
+        Set<String> flags = new HashSet<>();
+        for (String name : names) {
+            if (!name.equals("version")
+                    && !user.run(etcd.program(), "--version", "--" + name)
+                            .errors()
+                            .contains("flag provided but not defined")) {
+                flags.add(name);
+            }
+        }
+        return flags;
     }
 
     private static OptionsFile readFile(ForeignEtcd etcd, String file) throws IOException, CommandFailed {
@@ -76,12 +89,14 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored) {
                 .lines()
                 .map(line -> line.substring(line.indexOf('"') + 1))
                 .collect(Collectors.toSet());
+        Map<String, String> values;
         try {
-            return OptionsFile.parse(file, LimitedFile.readText(Links.resolve(host.path(file)), LimitedFile.MIB), keys);
+            values = EtcdYaml.parse(LimitedFile.readText(Links.resolve(host.path(file)), LimitedFile.MIB));
         } catch (IllegalArgumentException e) {
             throw Host.failure(
-                    Wording.unchanged("cannot read " + e.getMessage() + " of " + file),
-                    Fix.of("write each value on one line, without anchors, tags or escapes, and restart etcd"));
+                    Wording.unchanged("cannot read " + file + ": " + e.getMessage()),
+                    Fix.of("write its values in a simpler way, and restart etcd"));
         }
+        return OptionsFile.of(file, values, keys, flagsAmong(OptionsFile.flagsToCheck(values.keySet()), etcd));
     }
 }

@@ -3,7 +3,6 @@ package io.etcdaws.platform.files;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
@@ -42,6 +41,11 @@ public record SharedFile(Path path) {
 
     /** Fails unless it is a regular file. A pipe would block. */
     public String readText(int limitBytes) throws IOException {
+        return new String(readBytes(limitBytes), StandardCharsets.UTF_8);
+    }
+
+    /** The same for any content. */
+    public byte[] readBytes(int limitBytes) throws IOException {
         if (!Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS)
                 .isRegularFile()) {
             throw new FileSystemException(path.toString(), null, "it is not a regular file");
@@ -49,8 +53,7 @@ public record SharedFile(Path path) {
         try (SeekableByteChannel file = Links.isRoot()
                 ? inDirectory(it -> it.newByteChannel(path.getFileName(), Set.of(NOFOLLOW_LINKS)))
                 : Files.newByteChannel(path, NOFOLLOW_LINKS)) {
-            InputStream content = Channels.newInputStream(file);
-            return new String(LimitedFile.readBytes(content, path.toString(), limitBytes), StandardCharsets.UTF_8);
+            return LimitedFile.readBytes(Channels.newInputStream(file), path.toString(), limitBytes);
         }
     }
 

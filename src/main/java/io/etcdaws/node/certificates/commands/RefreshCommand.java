@@ -1,7 +1,6 @@
 package io.etcdaws.node.certificates.commands;
 
 import com.google.gson.JsonElement;
-import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.StepsTaken;
 import io.etcdaws.node.certificates.TlsSite;
 import io.etcdaws.platform.ExitCode;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Runs the three commands of the hourly timer in one process. */
-final class RefreshCommand extends CertificateChange<RenewalPlan> {
+final class RefreshCommand extends CertificateChange<RenewCommand.Plan> {
     private record Results(JsonElement renew, JsonElement restartEtcd, JsonElement offer) {}
 
     private final RenewCommand renew = new RenewCommand(this::site);
@@ -35,12 +34,12 @@ final class RefreshCommand extends CertificateChange<RenewalPlan> {
 
     /** The other two commands make their plans when the files are renewed. */
     @Override
-    public RenewalPlan plan(Session session) throws IOException {
+    public RenewCommand.Plan plan(Session session) throws IOException {
         return renew.plan(session);
     }
 
     @Override
-    public Report describe(RenewalPlan plan) {
+    public Report describe(RenewCommand.Plan plan) {
         List<String> steps = new ArrayList<>(plan.steps());
         steps.add("restart etcd, if it does not use the current authority");
         steps.add("restrict clients and store a client certificate for proxies, if that is still to do");
@@ -48,7 +47,7 @@ final class RefreshCommand extends CertificateChange<RenewalPlan> {
     }
 
     @Override
-    public Report apply(RenewalPlan plan, Session session) throws IOException {
+    public Report apply(RenewCommand.Plan plan, Session session) throws IOException {
         Report renewed = renew.apply(plan, session);
         renewed.text().lines().forEach(file -> session.say("replaced " + file));
         List<String> done = new ArrayList<>(

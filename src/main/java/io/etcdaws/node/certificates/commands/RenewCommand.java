@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates.commands;
 
+import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.TlsOptions;
 import io.etcdaws.node.certificates.TlsSite;
@@ -9,10 +10,21 @@ import io.etcdaws.platform.cli.Usage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Renews this node's certificate, and prints the replaced files. */
-final class RenewCommand extends CertificateChange<RenewalPlan> {
+final class RenewCommand extends CertificateChange<RenewCommand.Plan> {
+    /** A node has either certificates of etcd-aws, or copies of the operator's. */
+    record Plan(Optional<RenewalPlan> own, Map<String, byte[]> copies) {
+        List<String> steps() {
+            return own.map(RenewalPlan::steps)
+                    .orElseGet(() -> copies.keySet().stream()
+                            .map(file -> "write " + file)
+                            .toList());
+        }
+    }
+
     RenewCommand(Function<Session, TlsSite> sites) {
         super(sites);
     }
@@ -23,24 +35,32 @@ final class RenewCommand extends CertificateChange<RenewalPlan> {
                         "certificates renew",
                         "Read the authority again, and renew this node's certificate if that is due.")
                 .withDetails(
-                        "It is due when less than a third of its lifetime is left. If anything fails, the old certificate stays. etcd uses the new one without a restart. Prints the replaced files.")
+                        "It is due when less than a third of its lifetime is left. If anything fails, the old certificate stays. etcd uses the new one without a restart. Prints the replaced files.",
+                        "If etcd uses copies of keys that only root can read, as after a takeover, this renews those copies instead.")
                 .withExample("certificates renew --dry-run", "Show which files would be replaced, and why.");
     }
 
     @Override
-    public RenewalPlan plan(Session session) throws IOException {
+    public Plan plan(Session session) throws IOException {
         TlsSite site = site(session);
-        return site.certificates().plan(TlsOptions.read(site.machine()));
+        KeyCopier copier = new KeyCopier(site.machine());
+        List<String> originals = copier.listed();
+        return originals.isEmpty()
+                ? new Plan(Optional.of(site.certificates().plan(TlsOptions.read(site.machine()))), Map.of())
+                : new Plan(Optional.empty(), copier.outdated(originals));
     }
 
     @Override
-    public Report describe(RenewalPlan plan) {
+    public Report describe(Plan plan) {
         return planned(plan.steps());
     }
 
     @Override
-    public Report apply(RenewalPlan plan, Session session) throws IOException {
-        List<String> files = site(session).certificates().apply(plan);
+    public Report apply(Plan plan, Session session) throws IOException {
+        TlsSite site = site(session);
+        List<String> files = plan.own().isPresent()
+                ? site.certificates().apply(plan.own().get())
+                : new KeyCopier(site.machine()).write(plan.copies());
         return Report.of(files, Map.of("files", files));
     }
 }

@@ -15,6 +15,9 @@ public final class Layout {
     public static final String HAPROXY = STATE + "/haproxy";
     public static final String DATA = "/var/lib/etcd";
     public static final String PEERS_FILE = "/etc/sysconfig/etcd-peers";
+    /** The real peers file, which etcd's user can replace. {@link #PEERS_FILE} is a link to it. */
+    public static final String STATE_PEERS_FILE = STATE + "/etcd-peers";
+
     public static final String UNITS = "/etc/systemd/system";
     public static final String SNAPSHOTS_DROP_IN = UNITS + "/etcd-aws.service.d/snapshots.conf";
     public static final List<String> DIRECTORIES_DROP_INS = List.of(
@@ -23,6 +26,9 @@ public final class Layout {
     public static final String BINARIES = "/usr/local/bin";
     public static final String ETCD = BINARIES + "/etcd";
 
+    public static final List<String> PROGRAMS_OF_ETCD = List.of(ETCD, BINARIES + "/etcdctl", BINARIES + "/etcdutl");
+    /** Where the packages of distributions put etcd. */
+    public static final String PACKAGED_ETCD = "/usr/bin/etcd";
     /** The etcd that was installed before, while it may still run. */
     public static final String PREVIOUS_ETCD = PROGRAM + "/etcd.previous";
 

@@ -63,6 +63,16 @@ public final class Mistakes {
                         !Sizes.isSize(name) || Sizes.isReadByEtcd(value),
                         name + " must be a number of bytes, or have a unit with one meaning such as MiB or GiB, not "
                                 + value));
+        options.etcdSetting("ETCD_CONFIG_FILE")
+                .ifPresent(file -> require(
+                        options.isPeersFile(file),
+                        "with ETCD_CONFIG_FILE, etcd would ignore the peers file. Give the settings of " + file
+                                + " with --etcd-set"));
+        options.etcdSetting(MetricsUrl.VARIABLE)
+                .ifPresent(urls -> require(
+                        !options.wantsMetrics() || MetricsUrl.among(urls).isPresent(),
+                        "--metrics requires an http:// URL in " + MetricsUrl.VARIABLE
+                                + ". Leave it out, or add such a URL with --etcd-set"));
         options.value("--signal")
                 .ifPresent(signal -> require(signal.contains("/"), "--signal must be STACK/RESOURCE, not " + signal));
     }

@@ -61,7 +61,7 @@ public final class SettingsFiles {
         return "[Service]\nReadWritePaths=" + quoted("-" + directory) + "\n";
     }
 
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
     }
 

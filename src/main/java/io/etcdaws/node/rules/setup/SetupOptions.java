@@ -23,6 +23,12 @@ import java.util.stream.Stream;
 public final class SetupOptions {
     public static final String TAKE_OVER = "--take-over";
 
+    public static final String PEERS_FILE_SETTING = "ETCD_AWS_PEERS_FILE_PATH";
+    public static final String CLIENT_URLS = "ETCD_LISTEN_CLIENT_URLS";
+    /** The variables that are no options of etcd, but change how it runs. */
+    public static final String RUNTIME_VARIABLE =
+            "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|TRACEBACK)|GRPC_\\w+|SSL_CERT_(FILE|DIR)|TZ|(?i:(https?|no)_proxy)";
+
     /** In the order of the stored file. */
     private static final List<String> STORED_VALUES = List.of(
             "--role",
@@ -79,7 +85,12 @@ public final class SetupOptions {
         switch (name) {
             case "--tls-name" -> tlsNames.add(value);
             case "--set" -> assign(settings, value, "[A-Z][A-Z0-9_]*", "--set requires KEY=VALUE");
-            case "--etcd-set" -> assign(etcdSettings, value, "ETCD_[A-Z0-9_]*", "--etcd-set requires ETCD_KEY=VALUE");
+            case "--etcd-set" ->
+                assign(
+                        etcdSettings,
+                        value,
+                        "ETCD_[A-Z0-9_]*|" + RUNTIME_VARIABLE,
+                        "--etcd-set requires ETCD_KEY=VALUE");
             case "--settings" -> takeSettings(value, workingDirectory);
             case "--role", "--forwarder", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
             case "--tls-client" -> values.put(name, Schemes.inLowerCase(value));
@@ -246,6 +257,29 @@ public final class SetupOptions {
                 .filter(value -> !value.isEmpty());
     }
 
+    /** A value of {@code --etcd-set}, as etcd will see it. */
+    public Optional<String> etcdSetting(String key) {
+        return Optional.ofNullable(etcdSettings.get(key))
+                .map(EnvironmentLines::withoutOwnQuotes)
+                .filter(value -> !value.isEmpty());
+    }
+
+    /**
+     * Whether these options have all settings of etcd, so that those of its unit must not count. That is true for a member that is taken
+     * over, and for the line that sets up its replacement. Only a takeover derives both of these settings.
+     */
+    public boolean describesMember() {
+        return setting(PEERS_FILE_SETTING).equals(Optional.of(Layout.STATE_PEERS_FILE))
+                && etcdSetting(CLIENT_URLS).isPresent()
+                && !isProxy();
+    }
+
+    /** Whether a file is the peers file, which etcd can also read as its configuration file. */
+    boolean isPeersFile(String path) {
+        return Set.of(Layout.PEERS_FILE, Layout.STATE_PEERS_FILE).contains(path)
+                || setting(PEERS_FILE_SETTING).equals(Optional.of(path));
+    }
+
     public String dataDirectory() {
         return setting("ETCD_AWS_ETCD_DATA_DIR").orElse(Layout.DATA);
     }
@@ -253,8 +287,7 @@ public final class SetupOptions {
     /** Where etcd writes, outside the usual data directory. It makes the directory of its write-ahead log by renaming another one. */
     public List<String> otherDirectories() {
         Stream<String> parents = Stream.of("ETCD_WAL_DIR", "ETCD_LOG_OUTPUTS")
-                .flatMap(name -> Stream.of(EnvironmentLines.withoutOwnQuotes(etcdSettings.getOrDefault(name, ""))
-                        .split(",")))
+                .flatMap(name -> Stream.of(etcdSetting(name).orElse("").split(",")))
                 .map(path -> path.replaceFirst("/[^/]+/*$", ""));
         return isProxy()
                 ? List.of()

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The units of systemd on a node.
@@ -21,15 +22,15 @@ public record Units(List<String> copied, List<String> enabled, List<String> disa
     /** Only the first release enables it. */
     public static final String ONCE = "etcd-aws-once.service";
 
-    /** The release of etcd has no unit; Debian's package has one. */
+    /** The release of etcd has no unit, so it needs a copy of ours. Debian's package has one. */
     public static Units of(
-            SetupOptions options, Tls tls, Forwarder forwarder, boolean etcdIsFromRelease, boolean onceIsEnabled) {
+            SetupOptions options, Tls tls, Forwarder forwarder, boolean copiesEtcdUnit, boolean onceIsEnabled) {
         List<String> copied = new ArrayList<>();
         List<String> enabled = new ArrayList<>();
         List<String> disabled = new ArrayList<>();
         (options.role() == NodeRole.ONCE ? disabled : enabled).add(PERIODIC);
         if (!options.isProxy()) {
-            addIf(etcdIsFromRelease, copied, ETCD);
+            addIf(copiesEtcdUnit, copied, ETCD);
             copied.add(DROP_IN);
             addIf(tls.restrictsClients(), copied, "etcd.service.d/etcd-aws-restrict.conf");
             enabled.add(ETCD);
@@ -40,6 +41,14 @@ public record Units(List<String> copied, List<String> enabled, List<String> disa
         addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");
         addIf(onceIsEnabled, options.role() == NodeRole.ONCE ? enabled : disabled, ONCE);
         return new Units(List.copyOf(copied), List.copyOf(enabled), List.copyOf(disabled));
+    }
+
+    /** The same with the units that renew the {@link KeyCopies}. */
+    public Units withCopies() {
+        return new Units(
+                copied,
+                Stream.concat(KeyCopies.UNITS.stream(), enabled.stream()).toList(),
+                disabled);
     }
 
     private static void addIf(boolean wanted, List<String> units, String unit) {

@@ -1,5 +1,8 @@
 package io.etcdaws.node.rules.takeover;
 
+import io.etcdaws.node.rules.setup.KeyCopies;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.SetupOptions;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,13 +22,12 @@ public final class Derivation {
     public record Setting(String option, String name, String value, String origin) {}
 
     /** etcd reads them only when it has no data. The peers file decides that start. */
-    private static final String FOR_THE_FIRST_START = "initial-cluster.*|discovery.*|proxy.*|force-new-cluster";
+    static final String FOR_THE_FIRST_START = "initial-cluster.*|discovery.*|proxy.*|force-new-cluster";
 
     /** They belong to the data: a member that replaces this one on the same instance gets others. */
     private static final String OF_THE_MEMBER = "name|initial-advertise-peer-urls";
 
     private static final String NOT_A_LOG_FILE = "default|stdout|stderr|systemd/journal|/dev/.*";
-    private static final Pattern TOKEN_KEY = Pattern.compile("((?:priv|pub)-key=)([^,]+)");
     private static final Pattern URL = Pattern.compile("(https?)://(\\[.+]|[^:/]*):(\\d{1,5})");
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
@@ -74,9 +76,9 @@ public final class Derivation {
         return first("wal-dir").map(EtcdOption::value);
     }
 
-    public List<String> filesToRead() {
+    private List<String> filesToRead() {
         Stream<String> keys = named("auth-token")
-                .flatMap(it -> TOKEN_KEY.matcher(it.value()).results())
+                .flatMap(it -> KeyCopies.TOKEN_KEY.matcher(it.value()).results())
                 .map(it -> it.group(2));
         return Stream.concat(named("(?!discovery).*-file").map(EtcdOption::value), keys)
                 .distinct()
@@ -107,7 +109,7 @@ public final class Derivation {
                     .collect(Collectors.joining(",")));
         }
         if (option.name().equals("auth-token")) {
-            return option.with(TOKEN_KEY
+            return option.with(KeyCopies.TOKEN_KEY
                     .matcher(option.value())
                     .replaceAll(it -> Matcher.quoteReplacement(it.group(1) + absolute(it.group(2)))));
         }
@@ -138,7 +140,8 @@ public final class Derivation {
         first("initial-advertise-peer-urls")
                 .filter(it -> it.values().stream().allMatch(url -> url.contains("[")))
                 .ifPresent(it -> set("GROUP_IP_FAMILY", it.with("ipv6")));
-        settings.add(new Setting("--set", TakenOverUnit.PEERS_FILE_SETTING, TakenOverUnit.PEERS_FILE, "the takeover"));
+        // The old unit may read a file at the usual path.
+        settings.add(new Setting("--set", SetupOptions.PEERS_FILE_SETTING, Layout.STATE_PEERS_FILE, "the takeover"));
     }
 
     /** Prefers a port that etcd advertises. Returns whether it has TLS. */

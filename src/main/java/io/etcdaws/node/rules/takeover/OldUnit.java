@@ -29,6 +29,7 @@ public record OldUnit(String name, Map<String, String> properties) {
                             "DropInPaths",
                             "EnvironmentFiles",
                             "CanStart",
+                            "Conflicts",
                             "NeedDaemonReload"))
             .flatMap(List::stream)
             .toList();
@@ -99,6 +100,11 @@ public record OldUnit(String name, Map<String, String> properties) {
             found.add(Units.ETCD + " takes the place of " + name + ", without its limits and dependencies");
         }
         return found;
+    }
+
+    /** Whether it must be masked. systemd resolves a conflict before it checks conditions, so a skipped unit still stops the other one. */
+    public boolean conflictsWithNewUnit() {
+        return !name.equals(Units.ETCD) && List.of(get("Conflicts").split(" ")).contains(Units.ETCD);
     }
 
     private Stream<String> dropIns() {

@@ -5,13 +5,12 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.UnitOverride;
 import io.etcdaws.node.rules.setup.Units;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The files with which systemd runs an etcd that was taken over. The operator's unit stays as it is. One drop-in, the {@link #SWITCH},
@@ -24,49 +23,30 @@ public final class TakenOverUnit {
     /** The record of a takeover that is under way. */
     public static final String UNFINISHED = Layout.CONFIGURATION + "/take-over.unfinished";
 
-    public static final String RUNTIME_SETTINGS = Layout.CONFIGURATION + "/etcd-runtime.env";
+    /** Release 0.5.0 has put the variables of the Go runtime there. */
+    private static final String RUNTIME_SETTINGS = Layout.CONFIGURATION + "/etcd-runtime.env";
 
     /** In the directory {@code member}, so that it goes when the data is replaced. A new member must have the name in the peers file. */
     public static final String MEMBER_FILE = "/member/etcd-aws-member.env";
 
-    /** The old unit may read a file at the usual path, which therefore stays until the end. */
-    static final String PEERS_FILE = Layout.STATE + "/etcd-peers";
-
-    static final String PEERS_FILE_SETTING = "ETCD_AWS_PEERS_FILE_PATH";
-
-    /** A new instance does not get these settings, because its peers file has its own URLs. */
-    static final String OF_THIS_MEMBER = "ETCD_(LISTEN|ADVERTISE)_(PEER|CLIENT)_URLS|" + PEERS_FILE_SETTING;
-
-    private static final String OF_THE_RUNTIME =
-            "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|TRACEBACK)|GRPC_\\w+|SSL_CERT_(FILE|DIR)|TZ|(?i:(https?|no)_proxy)";
+    private static final String OF_THIS_MEMBER =
+            "ETCD_(LISTEN|ADVERTISE)_(PEER|CLIENT)_URLS|" + SetupOptions.PEERS_FILE_SETTING;
 
     private TakenOverUnit() {}
 
-    /** The content of the switch, around the drop-in that all other members have. Only the option for metrics opens another port. */
+    /** The content of the switch, around that of the usual drop-in. */
     public static String dropIn(String usual, SetupOptions options) {
-        String kept = options.wantsMetrics()
-                ? usual
-                : usual.replaceFirst("(#.*\n)*Environment=ETCD_LISTEN_METRICS_URLS=.*\n", "");
-        return """
-                # This etcd was taken over. Its unit no longer sets its command or its variables: see /etc/etcd-aws/etcd.env.
-                [Service]
-                Type=notify
-                WorkingDirectory=/
-                Environment=
-                EnvironmentFile=
-                ExecStart=
-                # systemd finds the program in /usr/local/bin or /usr/bin.
-                ExecStart=etcd
+        return UnitOverride.of(
+                        usual,
+                        options,
+                        List.of(RUNTIME_SETTINGS, Layout.ETCD_SETTINGS, options.dataDirectory() + MEMBER_FILE))
+                + "# systemd sets this by itself from version 240 on.\nEnvironment=STATE_DIRECTORY=" + Layout.STATE
+                + "\n";
+    }
 
-                """
-                + kept.replace("EnvironmentFile=-" + Layout.PEERS_FILE, "EnvironmentFile=-" + PEERS_FILE)
-                + "\n# These override the peers file, so that the member keeps its name and its URLs.\n"
-                + Stream.of(
-                                RUNTIME_SETTINGS,
-                                Layout.ETCD_SETTINGS,
-                                options.dataDirectory().replace("%", "%%") + MEMBER_FILE)
-                        .map(file -> "EnvironmentFile=-" + file + "\n")
-                        .collect(Collectors.joining());
+    /** An empty file there masks a unit, and leaves the operator's file in place. */
+    public static String maskOf(String unit) {
+        return "/etc/systemd/system.control/" + unit;
     }
 
     /** By path, the files that let {@code etcd.service} take the place of a unit with another name. Only one of the two can start. */
@@ -101,10 +81,11 @@ public final class TakenOverUnit {
                 .contains(Layout.STATE);
     }
 
-    /** The variables that are no options of etcd, but change how it runs. */
-    public static Map<String, String> ofRuntime(Map<String, String> environment) {
+    /** The variables that change how etcd runs. A number of threads that is Go's default would not fit the next instance type. */
+    public static Map<String, String> ofRuntime(Map<String, String> environment, String processors) {
         Map<String, String> kept = new TreeMap<>(environment);
-        kept.keySet().removeIf(name -> !name.matches(OF_THE_RUNTIME));
+        kept.keySet().removeIf(name -> !name.matches(SetupOptions.RUNTIME_VARIABLE));
+        kept.remove("GOMAXPROCS", processors);
         return kept;
     }
 

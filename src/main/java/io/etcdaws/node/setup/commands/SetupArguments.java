@@ -76,7 +76,7 @@ public final class SetupArguments {
                     "--etcd-set",
                     "KEY=VALUE",
                     "A line for /etc/etcd-aws/etcd.env, the environment of etcd, such as"
-                            + " ETCD_SNAPSHOT_COUNT=1000."),
+                            + " ETCD_SNAPSHOT_COUNT=1000 or GOGC=50."),
             text(
                     "--settings",
                     "TEXT",

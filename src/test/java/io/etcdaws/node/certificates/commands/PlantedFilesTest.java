@@ -9,6 +9,7 @@ import io.etcdaws.node.Processes;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.setup.KeyCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -66,6 +67,13 @@ class PlantedFilesTest {
         for (String line : List.of("renew", "refresh", "rotate", "client kube", "check --authority " + AUTHORITY)) {
             commands.assertRefused(line, "root does not follow the link");
         }
+    }
+
+    @Test
+    void noFileIsCopiedForEtcdThroughALink() throws IOException {
+        node.write(KeyCopies.LIST, "/root/key.pem\n");
+        plantLink("/root/key.pem");
+        commands.assertRefused("renew", "root does not follow the link");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.setup.GivenOptions;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,19 +66,41 @@ class DerivationTest {
         assertTrue(of(flags).obstacles().toString().contains(reason), of(flags).obstacles()::toString);
     }
 
-    @Test
-    void aNewInstanceGetsNothingThatBelongsToThisNode() {
-        List<String> words = of(
-                        "--name etcd1 --initial-cluster-state new --data-dir /var/lib/etcd/default --cert-file /c.pem"
-                                + " --listen-metrics-urls http://10.0.0.1:2381,http://127.0.0.1:2381")
-                .settings()
-                .stream()
+    private static NewInstance newInstance(String flags) {
+        List<String> words = of(flags).settings().stream()
                 .flatMap(it -> Stream.of(it.option(), it.name() + "=" + it.value()))
                 .toList();
-        NewInstance next = NewInstance.of(GivenOptions.of(words), "3.5.16");
-        assertFalse(next.command().matches(".*(etcd1|10.0.0.1|INITIAL|default|PEERS_FILE).*"), next.command());
-        assertTrue(next.command().contains(" ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381"), next.command());
+        return NewInstance.of(GivenOptions.of(words), "3.5.16", Map.of());
+    }
+
+    @Test
+    void aNewInstanceGetsNothingThatBelongsToThisNode() {
+        NewInstance next = newInstance(
+                "--name etcd1 --initial-cluster-state new --data-dir /var/lib/etcd/default --cert-file /c.pem");
+
+        assertFalse(next.command().matches(".*(etcd1|10.0.0.1|INITIAL|ADVERTISE|default).*"), next.command());
         assertTrue(
                 next.needs().toString().contains("/c.pem: a certificate for its own address"), next.needs()::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            client | https://10.0.0.1:2379,http://127.0.0.1:2379 | https://self:2379,http://127.0.0.1:2379
+            client | https://10.0.0.1:2379,https://127.0.0.1:2379 | https://self:2379,https://127.0.0.1:2379
+            client | https://[fd00::1]:2379 | https://self:2379
+            client | https://0.0.0.0:2379 | https://0.0.0.0:2379
+            client | http://10.0.0.1:2379,http://10.0.0.1:4001,http://localhost:4001 | http://self:2379,http://0.0.0.0:4001
+            peer | https://0.0.0.0:2380 | https://0.0.0.0:2380
+            metrics | http://10.0.0.1:2381,http://127.0.0.1:2381 | http://0.0.0.0:2381
+            metrics | https://10.0.0.1:2381,http://127.0.0.1:2381 | https://ADDRESS:2381,http://127.0.0.1:2381
+            """)
+    void aNewInstanceListensWithTheSameSchemes(String port, String ofMember, String ofNewInstance) {
+        NewInstance next = newInstance("--listen-" + port + "-urls " + ofMember);
+
+        assertTrue(
+                List.of(next.command().replace("'", "").split(" "))
+                        .contains("ETCD_LISTEN_" + port.toUpperCase(Locale.ROOT) + "_URLS=" + ofNewInstance),
+                next.command());
+        assertEquals(ofNewInstance.contains("ADDRESS"), next.needs().contains("its own address in place of ADDRESS"));
     }
 }

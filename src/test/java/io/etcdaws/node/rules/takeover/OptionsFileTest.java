@@ -1,78 +1,77 @@
 package io.etcdaws.node.rules.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OptionsFileTest {
+    private static final Set<String> KNOWN =
+            Set.of(("heartbeat-interval grpc-keepalive-interval cert-file allowed-cn cipher-suites version"
+                            + " client-transport-security peer-transport-security skip-client-san-verification next-key discovery-config token")
+                    .split(" "));
+    private static final Set<String> FLAGS = Set.of(
+            "heartbeat-interval",
+            "grpc-keepalive-interval",
+            "cert-file",
+            "peer-cert-file",
+            "peer-cert-allowed-cn",
+            "cipher-suites");
+
+    private static OptionsFile of(String key, String value) {
+        Set<String> flags = new HashSet<>(OptionsFile.flagsToCheck(Set.of(key)));
+        flags.retainAll(FLAGS);
+        return OptionsFile.of("/f", Map.of(key, value), KNOWN, flags);
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "---\n# about\nname: 'it''s' # mine\nwal-dir:\nlog-outputs:\n- stderr\n- /a#b\ntls:\n  on-too: yes\n\n  url: http://a:1\n",
-                "Name: it's\r\ntls: {on-too: True, url: 'http://a:1'}\r\nlog-outputs: [stderr, /a#b]\r\nwal-dir: ~\r\n",
-                "name: old\nname:\n  \"it's\"\ntls:\n    on-too: on\n    url: http://a:1\n    none:\nlog-outputs:\n  - stderr\n  - '/a#b'\nwal-dir:",
-                "{\"name\":\"it's\",\n\"log-outputs\":[\"stderr\",\"\\/a#b\"],\"tls\":{\"on-too\":true,\"url\":\"http://a:1\"}}"
-            })
-    void eachSpellingGivesTheSameValues(String text) {
+    @CsvSource({
+        "heartbeat-interval, heartbeat-interval=5",
+        "grpc-keepalive-interval, grpc-keepalive-interval=5ns",
+        "client-transport-security.cert-file, cert-file=5",
+        "peer-transport-security.cert-file, peer-cert-file=5",
+        "peer-transport-security.allowed-cn, peer-cert-allowed-cn=5",
+        "discovery-config.token, discovery-config.token=5"
+    })
+    void aKeyBecomesItsFlag(String key, String flag) {
         assertEquals(
-                Map.of("name", "it's", "log-outputs", "stderr,/a#b", "tls.on-too", "true", "tls.url", "http://a:1"),
-                SimpleYaml.parse(text));
+                List.of(flag),
+                of(key, "5").options().stream()
+                        .map(it -> it.name() + "=" + it.value())
+                        .toList());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "b: &x 1",
-                "b: *x",
-                "b: >-\n  text",
-                "  continued",
-                "b: \"\\u0041\"",
-                "b: [c d]",
-                "<<: {}",
-                "b: [",
-                "b: c: d",
-                "---"
+                "cert-file",
+                "peer-cert-file",
+                "allowed-cn",
+                "version",
+                "unknown-key",
+                "client-transport-security.cipher-suites"
             })
-    void whatCouldBeMisreadIsRefusedWithItsLine(String line) {
-        assertEquals(
-                "line 2",
-                assertThrows(IllegalArgumentException.class, () -> SimpleYaml.parse("a: 1\n" + line))
-                        .getMessage());
+    void aKeyThatEtcdDoesNotReadThereIsLeftOut(String key) {
+        assertEquals(new OptionsFile(List.of(), List.of(key + " in /f"), List.of()), of(key, "5"));
     }
 
-    @Test
-    void keysBecomeFlagsUnlessEtcdIgnoresThem() {
-        OptionsFile file = OptionsFile.parse(
-                "/f",
-                """
-                heartbeat-interval: 100
-                grpc-keepalive-interval: 5000000000
-                cert-file: /misplaced
-                peer-cert-file: /misplaced
-                client-transport-security: {cert-file: /c}
-                peer-transport-security: {cert-file: /p, allowed-cn: [a, b]}
-                """,
-                Set.of(
-                        "heartbeat-interval",
-                        "grpc-keepalive-interval",
-                        "cert-file",
-                        "allowed-cn",
-                        "client-transport-security",
-                        "peer-transport-security"));
-        assertEquals(
-                List.of(
-                        "heartbeat-interval=100",
-                        "grpc-keepalive-interval=5000000000ns",
-                        "cert-file=/c",
-                        "peer-cert-file=/p",
-                        "peer-cert-allowed-cn=a,b"),
-                file.options().stream().map(it -> it.name() + "=" + it.value()).toList());
-        assertEquals(List.of("cert-file in /f", "peer-cert-file in /f"), file.ignored());
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "client-transport-security.allowed-cn",
+                "client-transport-security.skip-client-san-verification",
+                "peer-transport-security.next-key",
+                "next-key",
+                "clienttlsinfo.crlfile"
+            })
+    void aKeyThatEtcdReadsWithoutAFlagIsRefusedUnlessItIsOff(String key) {
+        assertTrue(of(key, "true").obstacles().toString().contains("etcd has no flag for " + key + " in /f"));
+        assertEquals(List.of(), of(key, "false").obstacles());
     }
 }

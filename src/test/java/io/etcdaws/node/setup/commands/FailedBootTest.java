@@ -76,7 +76,7 @@ class FailedBootTest {
 
     @Test
     void anInstanceWhoseEtcdWaitsForItsStartStays() {
-        setup.host.prints("systemctl show -P ActiveState etcd.service", "activating");
+        setup.host.prints("systemctl show --value -p ActiveState etcd.service", "activating");
         setup.fails(WRONG, 2, "etcd may have started here");
         assertEquals(List.of(), callsOfAws());
     }

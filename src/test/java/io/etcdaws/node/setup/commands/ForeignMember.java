@@ -92,6 +92,11 @@ final class ForeignMember implements TakeOverCluster {
                         .replace(' ', '\0'));
     }
 
+    /** From the output of the last takeover. */
+    String optionsForNewInstances() {
+        return setup.lines.results().replaceFirst("(?s).*launch template:\n[^\n]*etcd-aws setup ([^\n]*).*", "$1");
+    }
+
     void link(String file, Path target) throws IOException {
         host.machine.link(file, target.toString());
     }

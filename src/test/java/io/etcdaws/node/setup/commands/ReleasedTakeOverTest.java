@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.commands.ForeignMember.Way;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +73,8 @@ class ReleasedTakeOverTest {
     private void assertStaysTakenOver() throws IOException {
         assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
         for (String file : files.stream().filter(it -> !it.equals(UNFINISHED)).toList()) {
-            assertEquals(settingsIn(released(file)), settingsIn(member.host.read(file)), file);
+            String added = file.equals(TakenOverUnit.SWITCH) ? "Environment=STATE_DIRECTORY=/var/lib/etcd-aws\n" : "";
+            assertEquals(settingsIn(released(file) + added), settingsIn(member.host.read(file)), file);
         }
     }
 

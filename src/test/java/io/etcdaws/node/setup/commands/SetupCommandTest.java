@@ -130,7 +130,7 @@ class SetupCommandTest {
 
     @Test
     void anEtcdWithItsDataElsewhereIsNotTakenOver() throws IOException {
-        host.prints("systemctl show -P MainPID", "7");
+        host.prints("systemctl show --value -p MainPID", "7");
         host.machine.link("/proc/7/fd/3", "/data/etcd/member/snap/db");
 
         setup.refuses("", 1, "has its data in /data/etcd.");

@@ -13,7 +13,7 @@ import java.util.Map;
 /** Runs {@code setup} on a {@link FakeHost}. */
 final class SetupFixture {
     static final String READING =
-            "setpriv |grep |id |uname |findmnt |mountpoint |blkid |lsblk |date |curl |fetch |systemctl (show|cat|-q is-)|.* (--)?version|.* haproxy -v";
+            "setpriv |grep |nproc|id |uname |findmnt |mountpoint |blkid |lsblk |date |curl |fetch |systemctl (show|cat|-q is-)|.* (--)?version|.* haproxy -v";
 
     final FakeHost host;
     final CommandLines lines;

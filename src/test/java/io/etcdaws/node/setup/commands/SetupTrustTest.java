@@ -40,7 +40,7 @@ class SetupTrustTest {
 
     @Test
     void aFileOrDirectoryOfThatUserIsNotObeyedRunOrWrittenTo() throws IOException {
-        host.prints("systemctl show -P MainPID", "7");
+        host.prints("systemctl show --value -p MainPID", "7");
         host.prints("date", "1");
         for (String name : List.of(
                 "/etc/etcd-aws",

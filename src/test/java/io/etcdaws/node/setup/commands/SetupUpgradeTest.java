@@ -60,7 +60,7 @@ class SetupUpgradeTest {
     }
 
     private void runs(long process) {
-        host.prints("systemctl show -P MainPID", String.valueOf(process));
+        host.prints("systemctl show --value -p MainPID", String.valueOf(process));
         host.exits("systemctl -q is-active", process == 0 ? 3 : 0);
     }
 

@@ -78,7 +78,7 @@ class TakeOverTest {
                 "keep GOGC=50",
                 "ETCD_ROOT_PASSWORD: this etcd ignores it",
                 "would tag the group",
-                "  etcd-aws setup --",
+                "  [ -e /usr/local/bin/etcd ] || ln -sf /opt/etcd/etcd /usr/local/bin/etcd; etcd-aws setup --",
                 "the value of HTTPS_PROXY");
     }
 
@@ -114,7 +114,7 @@ class TakeOverTest {
     @Test
     void theLineForNewInstancesIsRefusedOnAMemberThatWasTakenOver() throws IOException {
         setup.succeeds(TAKE_OVER);
-        String line = setup.lines.results().replaceFirst("(?s).*\n  etcd-aws setup ([^\n]*).*", "$1");
+        String line = member.optionsForNewInstances();
         setup.refuses(line, 1, "this member was taken over, and would lose");
     }
 
@@ -163,13 +163,12 @@ class TakeOverTest {
         }
         host.write(Layout.SETTINGS, "");
         refuses("etcd-aws.env would be replaced");
-        member.hasFlags("--key-file /key.pem");
         host.exits("setpriv", 1);
-        host.prints("systemctl show -P ExecStop ", "{ path=/bin/leave }");
-        host.prints("systemctl show -P RequiredBy ", "api.service");
+        host.prints("systemctl show --value -p ExecStop ", "{ path=/bin/leave }");
+        host.prints("systemctl show --value -p RequiredBy ", "api.service");
         host.write("/proc/7/status", "Uid:\t1000\n");
         host.write(Layout.ETCD, "another version");
-        refuses("the user etcd cannot read /key.pem");
+        refuses("the user etcd cannot run /opt/etcd/etcd");
         assertPrinted(
                 "has ExecStop=", "api.service would stop", "runs as the user 1000", "differs from the etcd that runs");
         host.write("/proc/7/cgroup", "0::/user.slice/session-1.scope\n");
@@ -192,7 +191,7 @@ class TakeOverTest {
         "DropInPaths, /etc/systemd/system/etcd.service.d/zz-local.conf, zz-local.conf would override"
     })
     void aUnitThatCannotBeSwitchedBothWaysIsRefused(String property, String value, String reason) throws IOException {
-        host.prints("systemctl show -P " + property, value);
+        host.prints("systemctl show --value -p " + property, value);
         refuses(reason);
     }
 
@@ -204,7 +203,7 @@ class TakeOverTest {
         "'ExecStart ', { path=/srv/old/run ; argv[]=/srv/old/run }, /srv/old/run"
     })
     void aUnitThatMayNoLongerStartWithItsDataIsRefused(String property, String value, String file) throws IOException {
-        host.prints("systemctl show -P " + property, value);
+        host.prints("systemctl show --value -p " + property, value);
         Path written = host.write(file, "");
         setup.succeeds(TAKE_OVER + "--dry-run");
         host.prints("date", "1");
@@ -224,8 +223,8 @@ class TakeOverTest {
 
     @Test
     void aWrapperIsNamedAndMustNotActWhenItIsStopped() throws IOException {
-        host.prints("systemctl show -P MainPID", "1");
-        host.prints("systemctl show -P ExecStart ", "{ path=/opt/run-etcd ; argv[]=/opt/run-etcd hunter2 }");
+        host.prints("systemctl show --value -p MainPID", "1");
+        host.prints("systemctl show --value -p ExecStart ", "{ path=/opt/run-etcd ; argv[]=/opt/run-etcd hunter2 }");
         member.link("/proc/1/exe", host.machine.path("/bin/sh"));
         host.write("/proc/1/status", "SigCgt:\t000000004b817efb\n");
         refuses("has a trap");
@@ -240,7 +239,7 @@ class TakeOverTest {
         refuses("/data is only in memory");
         host.prints("findmnt", "xfs /data");
         refuses("systemd would not mount /data");
-        host.prints("systemctl show -P FragmentPath /data", "/run/systemd/generator/data.mount");
+        host.prints("systemctl show --value -p FragmentPath /data", "/run/systemd/generator/data.mount");
         setup.succeeds(TAKE_OVER);
     }
 

@@ -1,0 +1,74 @@
+package io.etcdaws.node.rules.setup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names the copies of keys and certificates that only root may read. etcd and etcd-aws use these copies, so the originals keep their
+ * owner, and an installer can renew them as before.
+ */
+public final class KeyCopies {
+    /** Has the path of an original in each line. */
+    public static final String LIST = Layout.CONFIGURATION + "/copies.list";
+    /** The variables that name such a file. */
+    public static final String FILE_VARIABLE = "ETCD_.*(CA|CERT|KEY|CRL|PASSWORD|TOKEN)_FILE";
+    /** In etcd's option for tokens. The second group is a path. */
+    public static final Pattern TOKEN_KEY = Pattern.compile("((?:priv|pub)-key=)([^,]+)");
+
+    public static final List<String> UNITS = List.of("etcd-aws-copies.service", "etcd-aws-copies.timer");
+
+    private KeyCopies() {}
+
+    public static String copyOf(String original) {
+        return Layout.CONFIGURATION + "/copies" + original;
+    }
+
+    /** The step of {@code setup} that copies these files. */
+    public static String describe(List<String> originals) {
+        return "keep copies for etcd's user of " + String.join(", ", originals);
+    }
+
+    /** The files that the options name. */
+    public static List<String> originalsIn(SetupOptions options) {
+        Set<String> files = new TreeSet<>();
+        withPaths(options, file -> {
+            files.add(file);
+            return file;
+        });
+        return List.copyOf(files);
+    }
+
+    /** The options with a copy in place of each original. */
+    public static SetupOptions usedBy(SetupOptions options) {
+        return withPaths(options, KeyCopies::copyOf);
+    }
+
+    private static SetupOptions withPaths(SetupOptions options, UnaryOperator<String> change) {
+        UnaryOperator<String> ofPlainPath = path -> path.matches("/(?!(.*/)?\\.\\./).+") ? change.apply(path) : path;
+        List<String> words = new ArrayList<>(options.toStore(Optional.empty()));
+        for (int at = 1; at < words.size(); at++) {
+            if (words.get(at - 1).matches("--(etcd-)?set")) {
+                String[] pair = words.get(at).split("=", 2);
+                String value = EnvironmentLines.withoutOwnQuotes(pair[1]);
+                if (pair[0].matches(FILE_VARIABLE)) {
+                    words.set(at, pair[0] + "=" + ofPlainPath.apply(value));
+                } else if (pair[0].equals("ETCD_AUTH_TOKEN")) {
+                    words.set(
+                            at,
+                            pair[0] + "="
+                                    + TOKEN_KEY
+                                            .matcher(value)
+                                            .replaceAll(it -> Matcher.quoteReplacement(
+                                                    it.group(1) + ofPlainPath.apply(it.group(2)))));
+                }
+            }
+        }
+        return new SetupOptions(words, "/", List::of);
+    }
+}

@@ -1,0 +1,131 @@
+package io.etcdaws.node.setup.commands;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.UnitOverride;
+import io.etcdaws.node.setup.FakeHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Any run of setup overrides or refuses an {@code etcd.service} that would ignore the peers file. */
+class SetupUnitTest {
+    private static final String UNIT = "/usr/lib/systemd/system/etcd.service";
+    private static final String DROP_INS = Layout.UNITS + "/etcd.service.d/";
+    private static final String WITH_FILE = "ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml";
+
+    private SetupFixture setup;
+    private FakeHost host;
+
+    @BeforeEach
+    void createMachine(@TempDir Path directory) throws IOException {
+        setup = new SetupFixture(directory);
+        host = setup.host;
+        host.write(Layout.PACKAGED_ETCD, "");
+    }
+
+    private boolean isOverridden() {
+        return Files.exists(host.machine.path(UnitOverride.FILE));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ExecStart=/bin/bash -c "GOMAXPROCS=2 /usr/bin/etcd --config-file /other" | '' | the configuration file /other
+            ExecStart=/usr/bin/etcd \\\\n  -initial-cluster=a=http://b:1 | '' | the flag -initial-cluster
+            Environment="ETCD_CONFIG_FILE=/other" | '' | the configuration file /other
+            EnvironmentFile=-/other | DAEMON_ARGS="--data-dir /srv" | the flag --data-dir
+            EnvironmentFile=/other | ETCD_DISCOVERY_SRV=example.com | sets ETCD_DISCOVERY_SRV
+            EnvironmentFile=/other | ETCD_FORCE_NEW_CLUSTER="true" | sets ETCD_FORCE_NEW_CLUSTER
+            ExecStart=/bin/sh /other | exec etcd --config-file=/a.yml | the configuration file /a.yml
+            """)
+    void aNodeWithoutDataOverridesIt(String line, String other, String cause) throws IOException {
+        host.write(UNIT, line.replace("\\n", "\n"));
+        host.write("/other", other);
+
+        assertTrue(setup.succeeds("").contains(cause), setup.lines.errors());
+
+        assertTrue(host.read(UnitOverride.FILE).contains("\nExecStart=etcd\n"));
+        assertTrue(setup.succeeds("--again").contains("nothing to change"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ExecStart=/usr/bin/etcd $DAEMON_ARGS | DAEMON_ARGS="--max-txn-ops 500" | ''
+            ExecStart=/usr/bin/etcd | ETCD_NAME=default\\n#ETCD_CONFIG_FILE=/a\\nETCD_DISCOVERY=\\nETCD_FORCE_NEW_CLUSTER=false | ''
+            ExecStart=/usr/bin/etcd --config-file /a\\nExecStart=\\nExecStart=/usr/bin/etcd | '' | ''
+            ExecStart=/usr/bin/etcd --listen-client-urls http://0.0.0.0:2379 | '' | --set ETCD_AWS_PEERS_FILE_EXTENDED=false
+            ExecStart=/usr/bin/etcd --config-file /etc/sysconfig/etcd-peers | '' | --set ETCD_AWS_PEERS_FILE_FORMAT=etcd-yaml
+            """)
+    void aUnitThatFollowsThePeersFileKeepsItsSettings(String lines, String variables, String options)
+            throws IOException {
+        host.write(UNIT, "EnvironmentFile=-/etc/default/etcd\n" + lines.replace("\\n", "\n"));
+        host.write("/etc/default/etcd", variables.replace("\\n", "\n"));
+
+        setup.succeeds(options);
+
+        assertFalse(isOverridden(), setup.lines.errors());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {WITH_FILE, "EnvironmentFile=", "EnvironmentFile=/other"})
+    void aDropInIsOverriddenUnlessItComesLast(String line) throws IOException {
+        host.write(UNIT, "ExecStart=/usr/bin/etcd");
+        host.write("/other", "ETCD_INITIAL_CLUSTER_STATE=new");
+        Path last = host.write(DROP_INS + "zz-mine.conf", line);
+        setup.refuses("", 1, "remove that from the drop-in");
+
+        Files.move(last, last.resolveSibling("override.conf"));
+        setup.succeeds("");
+
+        assertTrue(isOverridden());
+    }
+
+    @Test
+    void etcdDoesNotLoseItsCertificateSilently() throws IOException {
+        host.write(UNIT, WITH_FILE);
+        host.write("/etc/etcd.yml", "client-transport-security:\n  cert-file: /c.pem\n");
+
+        setup.refuses("", 1, "etcd would have no certificate");
+    }
+
+    @Test
+    void aMemberMustBeTakenOverUnlessAnEarlierSetupHasAcceptedItsUnit() throws IOException {
+        host.write(UNIT, WITH_FILE);
+        host.write(Layout.DATA + "/member/snap/db", "");
+        setup.refuses("", 1, "etcd-aws setup --take-over");
+
+        host.write(StoredOptions.FILE, "");
+
+        assertTrue(setup.succeeds("--again").contains("warning: etcd would not follow the peers file"));
+        assertFalse(isOverridden());
+    }
+
+    @Test
+    void theDropInOfAnImageDoesNotRunTwice() throws IOException {
+        host.write(UNIT, "ExecStart=/usr/bin/etcd");
+        setup.succeeds("--no-start");
+        host.write(UNIT, WITH_FILE);
+
+        setup.succeeds("");
+
+        assertFalse(host.read(DROP_INS + "etcd-aws.conf").contains("ExecStartPre"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--etcd-set ETCD_CONFIG_FILE=/a, would ignore the peers file",
+        "--metrics --etcd-set ETCD_LISTEN_METRICS_URLS=https://0.0.0.0:2381, requires an http:// URL"
+    })
+    void aSettingThatCannotWorkIsRefused(String options, String reason) throws IOException {
+        setup.refuses(options, 2, reason);
+    }
+}
