@@ -1,34 +1,19 @@
 """Runs docs/take-over.md on machines on which an operator has started etcd, without etcd-aws."""
 
 import os
-import re
 import signal
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from emulators.cluster import GROUP, Cluster, await_state, unit_property
-from emulators.foreign_clusters import (
-    DebianCluster,
-    ForeignCluster,
-    HandMadeCluster,
-    KubesprayCluster,
-)
+from emulators.foreign_clusters import TAKE_OVER, ForeignCluster, line_for_new_instances
+from emulators.installations import HAND_MADE, INSTALLATIONS
 from nodes import AWS_URL, Machine
 from runbooks import block
 from support import PATIENCE_SECONDS, run, wait_until
 
-TAKE_OVER = f"{block('In place', '--take-over').strip()} --set AWS_ENDPOINT_URL={AWS_URL} --set ETCD_AWS_RECONCILE_INTERVAL=5s"
 BY_HAND = "etcd-aws setup --no-start && systemctl stop etcd && chown -R etcd:etcd /var/lib/etcd && systemctl start etcd etcd-aws"
-
-
-def take_over(node: Machine, code: int = 0) -> str:
-    return run(*node.command("sh", "-c", TAKE_OVER), code=code, timeout=600)
-
-
-def line_for_new_instances(said: str) -> str:
-    (line,) = re.findall(r"(?m)^  (etcd-aws setup .*)", said)
-    return str(line)
 
 
 def relied_on(cluster: Cluster) -> tuple[Any, ...]:
@@ -65,10 +50,7 @@ class TakeoverTest(unittest.TestCase):
 
     def replace_last_instance(self, cluster: ForeignCluster) -> Machine:
         cluster.lose(cluster.nodes[-1])
-        (new,) = cluster.boot(cluster.cloud.aws.launch())
-        cluster.nodes.append(new)
-        cluster.provide(new, "etcd1")
-        return new
+        return cluster.add_instance()
 
     def join(self, cluster: ForeignCluster, new: Machine, said: str) -> None:
         new.run("sh", "-c", line_for_new_instances(said))
@@ -77,7 +59,7 @@ class TakeoverTest(unittest.TestCase):
         self.assert_quota_is_kept(new)
 
     def test_debiansPackageIsTakenOverAfterAFailedAttemptHasGoneBack(self) -> None:
-        with DebianCluster() as cluster, cluster.writing():
+        with ForeignCluster(INSTALLATIONS["debian"]) as cluster, cluster.writing():
             before, first = relied_on(cluster), cluster.nodes[0]
             plan = first.run("sh", "-c", f"{TAKE_OVER} --dry-run")
             self.assertIn("ETCD_MAX_TXN_OPS=500 (from the flag --max-txn-ops)", plan)
@@ -86,38 +68,36 @@ class TakeoverTest(unittest.TestCase):
             first.write("[Service]\nInaccessiblePaths=/opt\n", no_java)
             first.run("systemctl", "daemon-reload")
             first.run("touch", "/etc/default/etcd")
-            refusal = take_over(first, code=1)
+            refusal = cluster.take_over(first, code=1)
             for edited in (no_java, "/etc/default/etcd"):
                 self.assertIn(f"{edited} may have changed since etcd started", refusal)
             first.run("systemctl", "restart", "etcd")
             cluster.await_service()
-            self.assertIn("The old etcd.service runs with its data", take_over(first, code=1))
+            self.assertIn("The old etcd.service runs with its data", cluster.take_over(first, code=1))
             self.assertEqual((before, ""), (relied_on(cluster), first.run("find", "/etc", "-path", "*etcd-aws*", "-type", "f")))
             first.run("rm", no_java)
             first.run("systemctl", "daemon-reload")
             for node in cluster.nodes:
-                take_over(node)
+                cluster.take_over(node)
             self.assert_taken_over(cluster, before)
             new = self.replace_last_instance(cluster)
             new.run("systemctl", "stop", "etcd")
             self.assertIn("has its data in /var/lib/etcd/default", new.try_run("sh", "-c", line_for_new_instances(plan)))
             new.run("mv", "/var/lib/etcd/default/member", "/var/lib/etcd/default/unused")
             self.join(cluster, new, plan)
-            first.run("sh", "-ec", block("Go back", "systemctl"))
+            first.run("sh", "-c", block("Go back", "systemctl"))
             cluster.await_service()
             self.assertEqual("", unit_property(first, "etcd", "ExecStartPre"))
 
     def test_tlsInTheStyleOfKubesprayIsTakenOverOnAllNodesAtOnce(self) -> None:
-        with KubesprayCluster() as cluster, cluster.writing():
+        with ForeignCluster(INSTALLATIONS["kubespray"]) as cluster, cluster.writing():
             before, (first, second, _) = relied_on(cluster), cluster.nodes
             self.assertIn("ETCD_AWS_ETCD_PEER_SCHEME=https", first.try_run("etcd-aws", "setup", "--no-start"))
-            key = f"{cluster.ssl}/member-etcd1-key.pem"
-            first.run("chown", "root", key)
-            self.assertIn(f"the user etcd cannot read {key}", take_over(first, code=1))
-            first.run("chown", "etcd", key)
             with ThreadPoolExecutor() as at_once:
-                said = list(at_once.map(take_over, cluster.nodes))
+                said = list(at_once.map(cluster.take_over, cluster.nodes))
             self.assert_taken_over(cluster, before)
+            cluster.issue_certificates(first, "etcd1")
+            wait_until(lambda: cluster.serves_its_certificate(first), "etcd uses the renewed key without a restart")
             self.assertIn("member-etcd1.pem: a certificate for its own address", said[0])
             self.join(cluster, self.replace_last_instance(cluster), said[0])
             second.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member; systemctl --no-block start etcd")
@@ -125,25 +105,42 @@ class TakeoverTest(unittest.TestCase):
             self.assertIn(second.instance, cluster.members(second))
 
     def test_aConfigurationFileIsTakenOverDespitePowerFailures(self) -> None:
-        with HandMadeCluster() as cluster, cluster.writing():
+        with ForeignCluster(HAND_MADE) as cluster, cluster.writing():
             before, (first, second, third) = relied_on(cluster), cluster.nodes
-            said = take_over(first)
+            said = cluster.take_over(first)
             self.assertIn("leave out the variable ETCD_DATA_DIR: this etcd ignores it", said)
             for node, step in ((second, "setup: save a snapshot"), (third, "setup: start etcd with the new settings")):
                 cut_power_at(step, node)
                 cluster.await_service()
-                self.assertIn("continuing a takeover", take_over(node))
+                self.assertIn("continuing a takeover", cluster.take_over(node))
                 self.assertEqual("inactive", unit_property(node, "etcd3", "ActiveState"))
             self.assert_taken_over(cluster, before)
             self.join(cluster, self.replace_last_instance(cluster), said)
 
     def test_anOldCopyOfTheDataBelowAMountOfTheUnitIsRefused(self) -> None:
-        with HandMadeCluster(1) as cluster:
+        with ForeignCluster(HAND_MADE, 1) as cluster:
             (node,) = cluster.nodes
             node.write("[Service]\nBindPaths=/srv/moved:/srv/data\n", "/etc/systemd/system/etcd3.service.d/moved.conf")
             node.run("sh", "-ec", "systemctl stop etcd3; cp -a /srv/data /srv/moved; systemctl daemon-reload; systemctl start etcd3")
             cluster.await_service()
-            self.assertIn("etcd sees other files at /srv/data", take_over(node, code=1))
+            self.assertIn("etcd sees other files at /srv/data", cluster.take_over(node, code=1))
+
+    def test_aListOfAllowedClientsIsRefusedBecauseEtcdHasNoFlagForIt(self) -> None:
+        with ForeignCluster(HAND_MADE, 1) as cluster:
+            (node,) = cluster.nodes
+            node.run("sed", "-i", f"/^client-transport-security:/a \\  allowed-cn: [{node.instance}]", HAND_MADE.settings)
+            node.run("systemctl", "restart", "etcd3")
+            cluster.await_service()
+            self.assertIn("etcd has no flag for client-transport-security.allowed-cn", cluster.take_over(node, code=1))
+
+    def test_aPlainSetupOverridesTheConfigurationFileOfAPackage(self) -> None:
+        with ForeignCluster(INSTALLATIONS["percona"], 1) as cluster:
+            (node,) = cluster.nodes
+            setup = f"etcd-aws setup --set AWS_ENDPOINT_URL={AWS_URL}"
+            self.assertIn("etcd-aws setup --take-over", run(*node.command("sh", "-c", setup), code=1))
+            node.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member")
+            self.assertIn("gives it the configuration file /etc/etcd/etcd.conf.yaml", node.run("sh", "-c", setup))
+            cluster.await_healthy()
 
 
 class ByHandTest(unittest.TestCase):

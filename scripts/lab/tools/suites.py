@@ -131,6 +131,7 @@ ALL = [
     machines("machines-faults", "node membership", "periodic_faults dry_run"),
     machines("machines-upgrade", "node", "upgrade_nodes runbooks_rotation"),
     machines("machines-takeover", "node membership", "takeover"),
+    machines("machines-installations", "node", "installations"),
     machines("machines-restore", "node backup", "runbooks_restore new_stack"),
     machines("machines-recovery", "node backup", "recovery"),
     machines("machines-boot", "node deploy", "cloud_init image"),
