@@ -62,13 +62,15 @@ public record Assembly(
         Supplier<Agreement> agreement,
         CallListener awsCalls,
         Consumer<Credentials> credentialsRead) {
-    /** A command observes once, with new connections. On a busy machine, they take seconds. */
+    /**
+     * The number of probe timeouts that a command gives a peer. A command observes once, with new connections, which take seconds on a busy machine.
+     */
     static final int PATIENCE_OF_COMMANDS = 4;
 
-    /** Spreads the rounds of the nodes. */
+    /** The fraction by which a pause varies at random, so that the nodes do not run their rounds at the same time. */
     private static final double JITTER = 0.1;
 
-    /** For a run without jobs, metrics and status. */
+    /** Returns the setup for a run without jobs, metrics and status. */
     public static Assembly of(
             Settings settings,
             Function<ActorSystem<?>, HttpEtcdClient> client,
@@ -96,7 +98,7 @@ public record Assembly(
      */
     record Observing(InstanceMetadata metadata, AwsGroupSource group, int patience, Duration scanMaxAge) {}
 
-    /** {@code seenEarlier} is the cluster that this process has seen before a reload. */
+    /** Creates the {@link Reconciler} of a run. {@code seenEarlier} is the cluster that this process has seen before a reload. */
     public Behavior<Reconciler.Command> reconciler(
             Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
         return reportingFailure(result, system -> {
@@ -121,7 +123,7 @@ public record Assembly(
         });
     }
 
-    /** If the ports cannot be created, the result gets the failure itself, not only that the system has stopped. */
+    /** Creates a behavior. If that fails, {@code result} gets the failure itself, and not only the news that the actor system has stopped. */
     private static <T> Behavior<T> reportingFailure(
             CompletableFuture<RunResult> result, Function<ActorSystem<?>, Behavior<T>> create) {
         return Behaviors.setup(context -> {

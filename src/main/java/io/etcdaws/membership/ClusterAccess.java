@@ -55,10 +55,10 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterAccess {
     private record Running(ActorRef<Inquirer.Command> inquirer, CompletableFuture<RunResult> failure) {}
 
-    /** Added to the timeout of a request, so that the inquirer's own limit comes first. Only the inquirer can say what took the time. */
+    /** This time is added to the timeout of a request, so that the {@link Inquirer} times out first. Only that actor can say what took the time. */
     private static final Duration MARGIN = Duration.ofDays(1);
 
-    /** Several sessions may share an actor system. */
+    /** Counts the started actors to give them unique names, because several sessions may share an actor system. */
     private static final AtomicLong STARTS = new AtomicLong();
 
     private final Session session;
@@ -84,7 +84,7 @@ public final class ClusterAccess {
         return session.shared(ClusterAccess.class, ClusterAccess::new);
     }
 
-    /** Observes everything anew, and changes nothing. A failure ends the inquirer, so the next call starts another one. */
+    /** Observes everything again, and changes nothing. A failure ends the {@link Inquirer}, so the next call starts another one. */
     public Observation observe() throws CommandFailed {
         if (running == null || running.failure().isDone()) {
             String command = session.invocation().command().usage().name();
@@ -152,7 +152,7 @@ public final class ClusterAccess {
                 session.progress("Reading the database at " + address).reading(snapshot.data(), size));
     }
 
-    /** Each observation reads the client's certificates and passwords again. */
+    /** Returns the etcd client with its certificates and passwords loaded. Each observation reads them again. */
     public HttpEtcdClient client() throws CredentialsException {
         if (!hasCredentials) {
             client.use(new CredentialFiles(settings.etcd()).load());

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds an {@link EtcdConfigFile}. It only looks while etcd has no data, or data of a cluster that it has formed alone. */
+/** Finds an {@link EtcdConfigFile}. The search only runs while etcd has no data, or has the data of a cluster that it has formed alone. */
 final class ConfigFileSearch {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigFileSearch.class);
@@ -33,7 +33,7 @@ final class ConfigFileSearch {
     private final EtcdData data;
     private final Path peersFile;
 
-    /** Has the line {@code CLUSTER PATH} after a stop, so that other processes know the cause. */
+    /** The file that gets the line {@code CLUSTER PATH} when etcd-aws stops etcd, so that other processes know the cause of the stop. */
     private final Path note;
 
     private Optional<String> lineForNote = Optional.empty();
@@ -46,7 +46,7 @@ final class ConfigFileSearch {
         this.note = StartLock.beside(peersFile, ".ignored");
     }
 
-    /** Empty also if this user may not read what would show it. */
+    /** Returns etcd's own configuration file, or empty if none is found. It is also empty if this user lacks the permission to find out. */
     synchronized Optional<EtcdConfigFile> find(DataDirectory directory, Optional<String> peers) {
         lineForNote = Optional.empty();
         Optional<Identity> own = directory.identity();
@@ -102,7 +102,7 @@ final class ConfigFileSearch {
         return IN_UNIT.matcher(unit).results().findFirst().map(it -> Path.of(it.group(1)));
     }
 
-    /** Before a start, this process has the variables of etcd. */
+    /** Returns the command line and variables of etcd's unit. Before a start of etcd, this process has etcd's variables, so they are checked first. */
     private static String describeUnit() throws IOException {
         String variable = System.getenv("ETCD_CONFIG_FILE");
         if (variable != null) {
@@ -123,7 +123,7 @@ final class ConfigFileSearch {
         }
     }
 
-    /** Comes before a stop of etcd, which a full disk must not prevent. */
+    /** Notes etcd's configuration file before etcd is stopped. A failure is only logged, because a full disk must not prevent the stop. */
     synchronized void remember() {
         try {
             if (lineForNote.isPresent()) {

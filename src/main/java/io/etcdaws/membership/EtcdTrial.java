@@ -27,17 +27,17 @@ import java.util.stream.Stream;
 public record EtcdTrial(Path program) {
     private static final Duration TIME_TO_START = Duration.ofMinutes(2);
 
-    /** etcd applies the rest of its log after it has opened its ports. */
+    /** How long the scratch etcd must keep running, because etcd applies the rest of its log after it has opened its ports. */
     private static final Duration TIME_TO_APPLY = Duration.ofSeconds(1);
 
-    /** Each of the two scratch etcds reserves two files for its log. */
+    /** The disk space that a trial needs besides the copy. Each of the two scratch etcds reserves two files for its log. */
     private static final long SPARE_BYTES = 300_000_000;
 
     public static Optional<EtcdTrial> withInstalledEtcd() {
         return EtcdTool.findProgram("etcd").map(EtcdTrial::new);
     }
 
-    /** Throws if the trial cannot be made, or does not end. */
+    /** Starts a scratch etcd with a copy of the data, and judges the result. Throws if the trial cannot be made, or does not end. */
     public Trial run(DataFiles files, StoppedData data) throws IOException {
         String version = version();
         try (ScratchDirectory scratch = ScratchDirectory.in(placeFor(files))) {
@@ -51,7 +51,7 @@ public record EtcdTrial(Path program) {
         }
     }
 
-    /** With its patch level. */
+    /** Returns the version of the installed etcd, with its patch level. */
     public String version() throws IOException {
         String said = ChildProcess.run(
                         EtcdTool.process(List.of(program.toString(), "--version")),
@@ -70,7 +70,7 @@ public record EtcdTrial(Path program) {
                         + " nor etcd's data directory has " + Describe.megabytes(needed) + " free for a copy"));
     }
 
-    /** The error with which etcd ends; empty if it still runs that long after it has opened its ports. */
+    /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its ports. */
     Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
         try (ScratchProcess etcd = ScratchProcess.startToReplay(program, data)) {
             Optional<String> error;

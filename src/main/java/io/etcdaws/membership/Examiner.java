@@ -28,7 +28,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a closer look at this node's data while etcd is stopped, and at the reason why it is. */
+/** Examines this node's data while etcd is stopped, and looks for the reason why etcd has stopped. */
 public final class Examiner {
     private static final Logger log = LoggerFactory.getLogger(Examiner.class);
 
@@ -41,7 +41,7 @@ public final class Examiner {
     private final Optional<Path> etcdLog;
     private Optional<Reading> reading = Optional.empty();
 
-    /** A process that decides about a start never relies on a failed trial of an earlier one. */
+    /** Whether this process decides about a start of etcd. Such a process never relies on a failed trial of an earlier process. */
     private boolean decidesStart;
 
     /** This process's trial of the files as they were last read. */
@@ -63,12 +63,12 @@ public final class Examiner {
         return readWithNote().filter(StoppedData::hasShortLog).isPresent();
     }
 
-    /** The note is read each time, because an operator deletes it while the start waits. */
+    /** Reads the data and the note of its highest log entry. The note is read each time, because an operator may delete it while the start waits. */
     private Optional<StoppedData> readWithNote() {
         return read().map(it -> it.data.with(entries.read(it.data.of())));
     }
 
-    /** Only a member has data to examine. */
+    /** Adds an examination of the data to the observation of a member. A proxy has no data to examine. */
     public Observation addTo(Observation seen, Policy policy) {
         return policy.role() == Policy.Role.MEMBER ? seen.with(examine()) : seen;
     }
@@ -95,7 +95,7 @@ public final class Examiner {
                 new ConfirmationFile(peersFile).isRecent(now));
     }
 
-    /** Makes a trial if etcd has just failed with this data. That may take minutes. */
+    /** Tests whether the data is the cause if etcd has just failed to start with it. The test may take minutes. */
     public synchronized void tryData(Optional<EtcdTrial> etcd) {
         decidesStart = true;
         Optional<Reading> now = read();
@@ -119,7 +119,7 @@ public final class Examiner {
         }
     }
 
-    /** Without an etcd to ask, as in a container, only a broken database counts. */
+    /** Checks the data if no etcd is installed, as in a container. Only a broken database then counts as damage. */
     private Trial readAllKeys(StoppedData stopped) throws IOException {
         if (files.database().toFile().length() > 0) {
             try (DatabaseFile database = new DatabaseFile(files.database())) {
@@ -131,7 +131,7 @@ public final class Examiner {
         return Trial.unknown("etcd is neither on the PATH nor in /usr/local/bin");
     }
 
-    /** Notes how far the log goes, so that the next start can tell whether this one has failed. */
+    /** Notes the last entry of etcd's log, so that the next start can tell whether this start has failed. */
     public synchronized void recordStart() {
         Optional<Reading> now = read();
         try {
@@ -152,7 +152,7 @@ public final class Examiner {
         return LastStart.read(peersFile).filter(last -> last.isStill(stopped));
     }
 
-    /** Empty if etcd runs, or the files cannot be read. Forgets the trial if they have changed. */
+    /** Reads etcd's files, or returns empty if etcd runs or they cannot be read. Forgets the last trial if the files have changed. */
     private Optional<Reading> read() {
         Optional<Reading> now = identity().flatMap(this::readUnlessKnown);
         if (!now.equals(reading)) {
@@ -177,7 +177,7 @@ public final class Examiner {
         }
     }
 
-    /** The database comes first. If etcd starts meanwhile, the log only gets longer. */
+    /** Reads the database before the log. If etcd starts in between, the log only gets longer, and so does not look too short. */
     private StoppedData readFiles(Identity own) throws IOException {
         long applied = 0;
         String version = "";

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 final class MachineFiles implements LocalFiles {
     private static final Logger log = LoggerFactory.getLogger(MachineFiles.class);
 
-    /** Newer EC2 instances have their id here. */
+    /** The file in which newer EC2 instances have their instance id. */
     private static final Path HARDWARE = Path.of("/sys/devices/virtual/dmi/id/board_asset_tag");
 
     private final Settings settings;
@@ -63,7 +63,7 @@ final class MachineFiles implements LocalFiles {
     private volatile Optional<String> warned = Optional.empty();
     private final Examiner examiner;
 
-    /** The consumer receives the credentials whenever they are read. */
+    /** Creates the access to the files. {@code renewed} receives the credentials whenever they are read. */
     MachineFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
         this.settings = settings;
         this.examiner = new Examiner(settings);

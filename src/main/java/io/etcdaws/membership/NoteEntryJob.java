@@ -16,12 +16,12 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Notes the last entry that this node's member has applied. No leader takes such an entry back, so a log without it is a short one. */
+/** Notes the last log entry that this node's member has applied. No leader takes such an entry back, so a log without it has lost entries. */
 public record NoteEntryJob(JobParts parts, EntryStore store) implements Job<NoteEntryJob.State> {
-    /** A rollback stays unnoticed if it takes only entries of this time. */
+    /** The time between two notes. A rollback stays unnoticed if it loses only the entries since the last note. */
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(2);
 
-    /** The stamp is that of the data at the last note. */
+    /** The state of the job. {@code stamp} is the result of {@link EntryStore#stampOfData} at the last note. */
     public record State(OptionalLong stamp, Instant next) {}
 
     @Override
@@ -54,7 +54,7 @@ public record NoteEntryJob(JobParts parts, EntryStore store) implements Job<Note
                 });
     }
 
-    /** An idle member costs no request and no write. Returns the stamp of the data at the last note. */
+    /** Notes the last entry if the data has changed, so an idle member costs no request and no write. Returns the data's stamp at the last note. */
     private OptionalLong noteIfChanged(OptionalLong noted, Observation seen) throws IOException {
         OptionalLong stamp = store.stampOfData();
         if (stamp.isEmpty() || stamp.equals(noted)) {

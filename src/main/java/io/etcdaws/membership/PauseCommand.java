@@ -28,7 +28,7 @@ import java.util.Optional;
 /** Pauses the group, and waits until all nodes obey. */
 public final class PauseCommand implements Change<PauseRequest> {
 
-    /** What a tag has room for. */
+    /** The longest reason, in characters, that fits into the group's tag. */
     private static final int LONGEST_REASON = 150;
 
     private static final int ROUNDS_TO_CONFIRM = 3;
@@ -115,7 +115,7 @@ public final class PauseCommand implements Change<PauseRequest> {
                                                 + ". "));
     }
 
-    /** A node is only at fault if it has had the time to read the pause, and to confirm it. */
+    /** Explains why nodes have not confirmed the pause. It only blames a node that has had the time to read the pause and to confirm it. */
     private static Problem whyUnconfirmed(Session session, Duration waited, Duration round, Option<Duration> limit) {
         Optional<UnfinishedRestore> restore =
                 ClusterAccess.of(session).lastSeen().flatMap(UnfinishedRestore::in);
@@ -132,7 +132,7 @@ public final class PauseCommand implements Change<PauseRequest> {
                                 ToolCommand.STOP_PERIODIC_MODE));
     }
 
-    /** Returns the running instances that have not confirmed in time. */
+    /** Waits for the nodes to confirm the pause, and returns the running instances that have not confirmed it in time. */
     private static List<String> awaitNodes(PauseRequest plan, Duration wait, Session session) throws CommandFailed {
         Retry retry = Retry.within(wait, Duration.ofSeconds(2));
         List<InstanceId> missing = new ArrayList<>(plan.seen().group().mayHoldData().stream()

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Ends a pause before its time. */
+/** Ends the pause of the group before it expires. */
 public final class ResumeCommand implements Change<PauseRequest> {
 
     @Override
@@ -31,7 +31,7 @@ public final class ResumeCommand implements Change<PauseRequest> {
         return report("would end the pause: ", plan);
     }
 
-    /** Also ends a pause that this node does not see, because of its clock or an old answer of AWS. */
+    /** Ends the pause, even if this node does not see one because of a wrong clock or an old answer of AWS. */
     @Override
     public Report apply(PauseRequest plan, Session session) throws CommandFailed {
         plan.setTag(Pause.TAG, plan.pause().tag(), session);

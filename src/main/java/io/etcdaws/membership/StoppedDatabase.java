@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 /** Reads the database of this node's member after its etcd has stopped, when no write can follow. */
 record StoppedDatabase(EtcdData data) {
 
-    /** See {@code LocalFiles#stoppedRevision}. */
+    /** Returns the highest revision of a cluster on this node's disk, as {@code LocalFiles#stoppedRevision} describes. */
     OptionalLong revision(ClusterId cluster) {
         try {
             if (data.isInUse()) {
@@ -52,7 +52,7 @@ record StoppedDatabase(EtcdData data) {
         }
     }
 
-    /** The same bytes as etcd would stream. */
+    /** Returns the database as a snapshot, with the same bytes as etcd would stream. */
     MemberSnapshot snapshot() throws IOException {
         DataDirectory.Identity own = data.inspect()
                 .directory()
@@ -73,7 +73,7 @@ record StoppedDatabase(EtcdData data) {
         }
     }
 
-    /** The database, followed by its SHA-256 if it has not changed meanwhile. */
+    /** Streams the database, followed by its SHA-256. The stream fails if the database is used or changed meanwhile. */
     private final class WithChecksum extends BulkInputStream {
 
         private final long stamp;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /** One attempt to change the membership or the leader. */
 public abstract class ChangeAttempt {
-    /** Elections took up to 2.9 s in measurements. */
+    /** A wait that outlasts a leader election. Elections took up to 2.9 s in measurements. */
     static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(3);
 
     /**
@@ -56,7 +56,7 @@ public abstract class ChangeAttempt {
         this.basis = basis;
     }
 
-    /** Never fails. */
+    /** Runs the attempt. The returned stage never fails: an unexpected error becomes an outcome. */
     final CompletionStage<ChangeOutcome> run() {
         return begin().exceptionally(failure -> {
             String message = "unexpected: " + EtcdException.of(failure).detail();
@@ -71,7 +71,7 @@ public abstract class ChangeAttempt {
         return phase.compareAndSet(Phase.PREPARING, Phase.ABANDONED) || phase.get() == Phase.ABANDONED;
     }
 
-    /** Called directly before the change is sent. Returns whether that is still allowed. */
+    /** Marks the change as sent, and returns false if the attempt was abandoned. Call this directly before sending the change. */
     final boolean maySend() {
         return phase.compareAndSet(Phase.PREPARING, Phase.SENT);
     }

@@ -16,7 +16,7 @@ public sealed interface ChangeOutcome {
 
     Kind kind();
 
-    /** What happened, for people. */
+    /** Describes for people what happened. */
     String detail();
 
     /** Whether a retry fails until somebody changes something. */
@@ -24,7 +24,7 @@ public sealed interface ChangeOutcome {
         return false;
     }
 
-    /** The change is in effect, made by this call or by somebody else. The member list includes it. */
+    /** The change is in effect, made by this call or by somebody else. The member list {@code after} includes the change. */
     record Changed(List<Member> after, String detail) implements ChangeOutcome {
         public Changed {
             after = List.copyOf(after);

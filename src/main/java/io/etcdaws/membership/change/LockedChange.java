@@ -54,7 +54,7 @@ final class LockedChange extends ChangeAttempt {
 
     private static final Duration TEN_HEARTBEATS = Duration.ofSeconds(1);
 
-    /** A member that is back answers at once. */
+    /** The timeout for probing a dead member again. It is short, because a member that has come back answers at once. */
     private static final Duration DEAD_MEMBER_PROBE = Duration.ofMillis(500);
 
     private static final Duration LONGEST_RELEASE = Duration.ofSeconds(1);
@@ -95,7 +95,7 @@ final class LockedChange extends ChangeAttempt {
         log.debug("membership change: {}", step);
     }
 
-    /** Finds a member that answers, except the one to be removed. A silent one could carry out the request much later. */
+    /** Finds a member that answers and is not the one to be removed, to send it the request. A silent member could carry out the request much later. */
     private CompletionStage<ChangeOutcome> findRoute(int next, Optional<Endpoint> removed, String skipped) {
         if (next == via.size()) {
             return removed.isPresent() && basis.voters().size() == 1
@@ -120,7 +120,7 @@ final class LockedChange extends ChangeAttempt {
                 why -> skip.apply(why.detail()));
     }
 
-    /** Otherwise this process would wait for its own lock. */
+    /** Releases the locks of earlier attempts. Otherwise this process would wait for its own lock. */
     private CompletionStage<Void> releaseEarlier(Endpoint sender) {
         CompletionStage<Void> released = completedFuture(null);
         for (Lock lock : context.unreleased()) {
@@ -129,7 +129,7 @@ final class LockedChange extends ChangeAttempt {
         return released;
     }
 
-    /** Waits briefly. An unconfirmed release is retried before the next change. */
+    /** Releases the lock, and waits only briefly for the answer. An unconfirmed release is retried before the next change. */
     private CompletionStage<Void> release(Endpoint sender, Lock lock) {
         context.unreleased().add(lock);
         return client.unlock(sender, lock)
@@ -148,8 +148,8 @@ final class LockedChange extends ChangeAttempt {
     }
 
     /**
-     * During the alarm CORRUPT, nodes only remove their own member with bad data, and only while all other voters answer. Any number of
-     * such removals leaves the majority with good data.
+     * Whether the change may go on although etcd has refused the lock. During the alarm CORRUPT, nodes only remove their own member with bad data,
+     * and only while all other voters answer. Any number of such removals leaves the majority with good data.
      */
     private boolean needsNoLock(Kind refusal) {
         return (refusal == Kind.NO_SPACE && change.neverCostsQuorum(basis))
@@ -259,7 +259,7 @@ final class LockedChange extends ChangeAttempt {
         return peers;
     }
 
-    /** Why the probe or the lock is too old; empty if they are not. */
+    /** Returns why the last probe or the lock is too old for the change, or empty if both are recent enough. */
     private Optional<String> tooOld(Duration probeAge) {
         if (probeAge.compareTo(context.probeDeadline().multipliedBy(2)) > 0) {
             return Optional.of("the last probe of the voters is " + probeAge.toMillis() + " ms old, so this process was"
@@ -305,7 +305,7 @@ final class LockedChange extends ChangeAttempt {
         };
     }
 
-    /** A call that timed out may still have worked. */
+    /** Checks after a pause whether the change is in effect, because a call that timed out may still have worked. */
     private CompletionStage<ChangeOutcome> readBackLater(Route route, EtcdException why) {
         return after(LONGER_THAN_AN_ELECTION, () -> readBack(route, why));
     }
@@ -341,7 +341,7 @@ final class LockedChange extends ChangeAttempt {
         });
     }
 
-    /** The list that a quorum confirmed, or else the member's own. */
+    /** Reads a member's list through the quorum, or its local list if that fails. The result is empty if both reads fail. */
     private CompletionStage<Optional<MemberList>> bestList(Endpoint witness) {
         return Stages.optional(
                 client.members(witness, true).exceptionallyCompose(failure -> client.members(witness, false)));
@@ -368,7 +368,7 @@ final class LockedChange extends ChangeAttempt {
         return change instanceof Remove && list.answeredBy().equals(change.changedMember());
     }
 
-    /** The parts of a member list that matter. Names and client URLs may change at a restart. */
+    /** Returns the parts of a member list that are compared. Names and client URLs are left out, because they may change at a restart. */
     private static Set<List<Object>> shape(List<Member> members) {
         return members.stream()
                 .map(it -> List.<Object>of(it.id(), Set.copyOf(it.peerUrlTexts()), it.learner()))

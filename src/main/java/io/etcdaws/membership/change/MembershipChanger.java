@@ -49,7 +49,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
 
     private record Running(ChangeAttempt attempt, ActorRef<ChangeOutcome> replyTo) {}
 
-    /** The most calls of a change that may each time out. */
+    /** The highest number of calls that one change makes. Each of them may time out. */
     private static final int CALLS = 10;
 
     private static final Duration LONGEST_PROBE = Duration.ofSeconds(2);
@@ -74,7 +74,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
         this.deadline = changeTimeout.multipliedBy(CALLS).plus(ChangeAttempt.LONGER_THAN_AN_ELECTION);
     }
 
-    /** The timeout is that of each call; a whole change may take several times longer. */
+    /** Creates the actor. {@code changeTimeout} applies to each call, so a whole change may take several times longer. */
     public static Behavior<Command> create(
             EtcdClient client, String holder, Duration changeTimeout, ElapsedTime elapsedTime) {
         return Behaviors.setup(context -> Behaviors.withTimers(
@@ -100,7 +100,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
         return begin(new LeadershipTransfer(shared, asked.to(), asked.basis(), asked.leader()), asked.replyTo());
     }
 
-    /** Called from any thread. */
+    /** Returns a stage that completes after this duration. Any thread may call this method. */
     private CompletionStage<Void> pause(Duration duration) {
         ActorSystem<?> system = getContext().getSystem();
         CompletableFuture<Void> passed = new CompletableFuture<>();

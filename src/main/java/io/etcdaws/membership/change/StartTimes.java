@@ -18,7 +18,7 @@ public final class StartTimes {
 
     private StartTimes() {}
 
-    /** Never fails: a member that does not answer is left out. */
+    /** Returns when the etcd of each candidate started. The stage never fails: a member that does not answer is left out. */
     public static CompletionStage<Map<MemberId, Instant>> ask(
             EtcdClient client, ClusterView view, List<Endpoint> known) {
         Map<MemberId, Instant> started = new ConcurrentHashMap<>();

@@ -47,10 +47,10 @@ public record CompareJob(
     private static final Duration DEADLINE = Duration.ofHours(1);
 
     /**
-     * The state.
+     * What the job keeps between two comparisons.
      *
      * @param awayAt when this node's etcd was last seen stopped
-     * @param resumes whether the witnesses of the last process have yet to be read
+     * @param resumes whether the {@link Witnesses} that the last process has stored must still be read
      * @param decided whether the last comparison has found a majority or a difference
      */
     public record State(
@@ -162,7 +162,7 @@ public record CompareJob(
         }
     }
 
-    /** A full disk must not cost the verdict. */
+    /** Stores the voters of the last verdict. A failure is only logged, because a full disk must not lose the verdict. */
     private void store(Witnesses witnesses) {
         try {
             store.write(witnesses);

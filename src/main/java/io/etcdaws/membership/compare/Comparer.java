@@ -35,11 +35,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reads the hashes for a {@link Comparison}, from the peer ports, which need no login and no quorum. It asks one member after the other,
- * so that clients always find one that does not hash. Blocks.
+ * Reads the hashes for a {@link Comparison} from the peer ports, which need no login and no quorum. It asks one member after the other, so that
+ * clients always find a member that is not busy hashing. Its methods block.
  */
 public record Comparer(MaintenanceClient client, Function<Address, Endpoint> endpoints) {
-    /** etcd's name for the present revision. */
+    /** The number with which a request asks etcd for its current revision. */
     private static final long PRESENT = 0;
 
     private static final String COMPACTED = "it has compacted its history meanwhile";
@@ -54,7 +54,7 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(false);
     }
 
-    /** Compares all members that serve, with the learners. One lost answer must not hide a dispute, so it tries again. */
+    /** Compares all members that serve, including learners. It repeats an undecided comparison, because one lost answer must not hide a dispute. */
     public Comparison beforeVote(Observation seen, ClusterView view) {
         Reader reader = new Reader(
                 seen,
@@ -70,14 +70,15 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         return result;
     }
 
-    /** Asks no more voters than a majority if they agree. */
+    /** Compares the voters that serve, and stops as soon as a majority agrees and no answer differs. */
     public Comparison untilMajority(Observation seen, ClusterView view) {
         return new Reader(seen, view, ComparisonSchedule.order(seen, view)).compare(true);
     }
 
     /**
-     * The same for a newer list of members than the view's, and one member is asked first. Empty unless two voters serve. If no majority
-     * decides a dispute, it looks again at who votes and who serves, because one voter more or less can decide it.
+     * Compares like {@link #untilMajority}, but uses a newer member list than the view's, and asks the member {@code first} first. Returns
+     * empty unless two voters serve. If no majority decides a dispute, it checks again who votes and who serves, because one voter more or
+     * less can decide the dispute.
      */
     public Optional<Comparison> withPresentMembers(
             Observation seen, ClusterView view, List<Member> members, MemberId first) {
@@ -118,7 +119,7 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         return new Reader(seen, view, order).compare(true);
     }
 
-    /** The hash at a revision, with the member's present compaction. Waits a moment for a member that is behind. */
+    /** Returns a member's hash at a revision, with the member's current compaction. Waits a moment for a member that is behind. */
     public KeysHash hashAt(Endpoint of, long revision) {
         KeysHash hash;
         try {
@@ -133,8 +134,8 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
     }
 
     /**
-     * For the revision of a compaction, etcd answers with the hash that it computed before that compaction, or old releases with an error.
-     * Only the question for the present revision makes it read its data.
+     * Returns a member's current hash, or empty if the member is not at this revision. For the revision of a compaction, etcd answers with the hash
+     * from before that compaction, and old releases answer with an error. Only a request for the current revision makes etcd read its data.
      */
     private Optional<KeysHash> ifStillAt(Endpoint of, long revision) {
         return Optional.of(ask(of, PRESENT, MaintenanceClient.LONGEST_CALL)).filter(it -> it.revision() == revision);
@@ -162,10 +163,10 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
         private final ClusterView view;
         private final List<Member> order;
 
-        /** What the members after the first are asked for. */
+        /** The revision for which the members after the first one are asked. */
         private long revision = PRESENT;
 
-        /** Whether a member had compacted that revision in the last attempt. */
+        /** Whether a member had already compacted the requested revision in the last attempt. */
         private boolean metCompaction;
 
         Reader(Observation seen, ClusterView view, List<Member> order) {
@@ -234,10 +235,7 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
             return Reading.ofHash(member, version(member), at, hash.compacted(), hash.hash());
         }
 
-        /**
-         * Keeps only the readings that a member gives twice. If all keys are deleted, a hash also depends on how far a compaction has
-         * come.
-         */
+        /** Keeps only the readings that a member gives twice. If all keys are deleted, a hash also depends on the progress of a compaction. */
         private Comparison confirmed(Comparison first) {
             Threads.sleep(PAUSE);
             Comparison result = first;
@@ -253,7 +251,10 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
             return result;
         }
 
-        /** Tries again, because a write that only the drifting member has applied so far leaves the samples without proof. */
+        /**
+         * Looks for a member whose revision has drifted. It tries several times, because a write that only this member has applied so far leaves
+         * the samples without proof.
+         */
         private Optional<RevisionDrift> findDrift() {
             Optional<RevisionDrift> found = Optional.empty();
             for (int attempt = 0; attempt < ATTEMPTS && found.isEmpty(); attempt++) {
@@ -292,7 +293,7 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
             return samples;
         }
 
-        /** A disk may have to read the whole file. */
+        /** Returns the timeout for a member's hash. It grows with the database, because the member may have to read the whole file from its disk. */
         private Duration limit(Member member) {
             return Duration.ofSeconds(10 + view.databaseOf(member).size() / SLOWEST_BYTES_PER_SECOND);
         }

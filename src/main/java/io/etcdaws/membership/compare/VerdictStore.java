@@ -3,7 +3,7 @@ package io.etcdaws.membership.compare;
 import io.etcdaws.model.Agreement;
 import java.io.IOException;
 
-/** Keeps the verdict about this node's data with that data, for the next process and for a restore. Blocks. */
+/** Stores the verdict about this node's data with that data, for the next process and for a restore. Its calls block. */
 public interface VerdictStore {
     void keepVerdict(Agreement verdict) throws IOException;
 }

@@ -52,7 +52,7 @@ public final class LaunchExtender extends AbstractBehavior<LaunchExtender.Comman
     private final ActorRef<GroupScanner.Command> scanner;
     private final GroupActions actions;
 
-    /** False if the group's last answer has shown this instance in another state. */
+    /** Whether the launch hook may hold this instance. It is false if the last answer about the group showed the instance in another state. */
     private boolean mayBeHeld = true;
 
     private Instant nextScanAt;

@@ -25,7 +25,7 @@ abstract class AwsCaller<M> extends AbstractBehavior<M> {
      */
     record Call<M>(Supplier<CompletionStage<M>> attempt, Function<AwsFailure, M> failed, boolean repeated) {}
 
-    /** An attempt has failed, or else is due. The first one has the number 1. */
+    /** Says that an attempt is due, or that it has failed if {@code failure} is present. The first attempt has the number 1. */
     record Step<M>(Call<M> call, int attempt, Optional<Throwable> failure) {}
 
     private final TimerScheduler<M> timers;

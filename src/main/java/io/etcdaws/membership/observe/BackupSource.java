@@ -9,9 +9,9 @@ import java.util.concurrent.CompletionStage;
 /** Looks for an earlier cluster in the backup of a group. */
 @FunctionalInterface
 public interface BackupSource {
-    /** For a command that decides nothing about the start of etcd. */
+    /** A source that reads nothing, for a command that decides nothing about the start of etcd. */
     BackupSource UNUSED = (self, group) -> CompletableFuture.completedFuture(EarlierBackup.UNREAD);
 
-    /** Has a deadline. A failure of the store is part of the result. */
+    /** Searches the backup of the group, within a deadline. A failure of the store is part of the result. */
     CompletionStage<EarlierBackup> find(Node self, Group group);
 }

@@ -44,15 +44,15 @@ public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
         <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed);
     }
 
-    /** How fresh the answer must be. */
+    /** How much a scan reads, and how fresh its answer must be. */
     public enum Depth {
-        /** Everything. */
+        /** Reads the group from Auto Scaling, and its instances from EC2. */
         FULL,
-        /** The answer of Auto Scaling. The addresses and states from EC2 may be older. */
+        /** Reads the group from Auto Scaling. The addresses and states from EC2 may be from an earlier scan. */
         LIGHT,
-        /** The group without its instances, asked for only once: for a node that can start without an answer. */
+        /** Reads the group without its instances and without retries, for a node that can start without an answer. */
         BRIEF,
-        /** The group without its instances, with retries: for a node that should not start without the group's tag. */
+        /** Reads the group without its instances but with retries, for a node that should not start without the group's tag. */
         TAG
     }
 
@@ -60,9 +60,9 @@ public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
     public record Scan(Node node, Depth depth, ActorRef<ScanReply> replyTo) implements Command {}
 
     /**
-     * The group.
+     * The group that a scan has found.
      *
-     * @param at when it was asked for; this machine may have been paused since
+     * @param at when AWS was asked; this machine may have been paused since
      */
     public record Scanned(Group group, Instant at) implements ScanReply {
         @Override
@@ -135,7 +135,7 @@ public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
         this.clock = clock;
     }
 
-    /** The scanner repeats an answer of AWS that is younger than {@code maxAge}. */
+    /** Creates the actor, which reuses an answer of AWS that is younger than {@code maxAge}. */
     public static Behavior<Command> create(
             GroupSource source, AwsSettings settings, Duration maxAge, InstantSource clock, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(
@@ -179,7 +179,7 @@ public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
         return this;
     }
 
-    /** The age is negative if the clock was changed. */
+    /** Whether a cached answer may be reused. An answer with a negative age may not, because the clock was changed. */
     private boolean isRecent(Cached cached) {
         Duration age = Duration.between(cached.at(), clock.instant());
         return !age.isNegative() && age.compareTo(maxAge) < 0;
@@ -196,7 +196,7 @@ public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
         }
     }
 
-    /** Empty if a full scan is needed. A light scan builds on the last full one, however old. */
+    /** Reads the group, or gives empty if a full scan is needed. A light scan builds on the last full scan, however old that is. */
     private CompletionStage<Optional<Scanned>> read(Request request) {
         Instant askedAt = clock.instant();
         Node node = request.node();

@@ -28,7 +28,7 @@ public record NoticeWatcher(
         <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown);
     }
 
-    /** Sent first, after a change, and after a failure. */
+    /** The current notice, if any. It is sent after the first reading, after a change, and when a failure has ended. */
     public record Noticed(Optional<Notice> notice) implements Event {
         @Override
         public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
@@ -36,7 +36,7 @@ public record NoticeWatcher(
         }
     }
 
-    /** The metadata cannot be read. Sent once per reason, and every few minutes. */
+    /** The metadata cannot be read. This event is sent once per reason, and again every few minutes. */
     public record NoticesUnknown(String message) implements Event {
         @Override
         public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
@@ -50,13 +50,13 @@ public record NoticeWatcher(
 
     private record Forget() implements Command {}
 
-    /** How often a lasting failure is repeated. */
+    /** How often a lasting failure is reported again. */
     private static final Duration REMINDER = Duration.ofMinutes(5);
 
-    /** Spreads the readings of the nodes. */
+    /** The fraction by which the interval varies at random, so that the nodes do not read at the same time. */
     private static final double JITTER = 0.1;
 
-    /** Reads at once, and then after each interval, give or take a tenth. */
+    /** Creates the actor, which reads the notices at once, and then after each interval, give or take a tenth. */
     public static Behavior<Command> create(
             InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {

@@ -33,7 +33,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
     /** How much the peer is asked. */
     public enum Depth {
         FULL,
-        /** Only whether its status has changed, if it served in the last probe. */
+        /** Asks only whether the peer's status has changed. A peer that did not serve in the last probe gets a full probe. */
         STATUS
     }
 
@@ -73,7 +73,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         this.timeout = timeout;
     }
 
-    /** The prober is restarted if it crashes, so that one peer's answers cannot end a run. */
+    /** Creates the actor. It is restarted if it crashes, so that one peer's answers cannot end a run. */
     public static Behavior<Command> create(EtcdClient etcd, Endpoint peer, Duration timeout) {
         Behavior<Command> prober = Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new PeerProber(context, timers, etcd, peer, timeout)));
@@ -111,7 +111,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                 : etcd.probe(peer, timeout);
     }
 
-    /** A bug, because the client reports each error as a state. */
+    /** Logs a failed probe, and reports the peer as silent. Such a failure is a bug, because the client reports each error as a state. */
     private Behavior<Command> onFailed(Failed failed) {
         log.error("unexpected error while probing {}", peer, failed.failure());
         return end(failed.probe(), new Silent("unexpected error: " + failed.failure()));
@@ -127,7 +127,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         return this;
     }
 
-    /** Drops a late answer: it is neither reported nor remembered. */
+    /** Reports and remembers the result of the running probe. A late answer to an earlier probe is dropped. */
     private Behavior<Command> end(Probe probe, PeerState state) {
         if (running.equals(Optional.of(probe))) {
             last = Optional.of(state);

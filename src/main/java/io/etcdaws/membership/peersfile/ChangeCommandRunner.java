@@ -15,12 +15,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
-/** Runs the command, one run at a time. Changes during a run cause one more run. */
+/** Runs the command of {@code peers-file.on-change}, one run at a time. Changes of the peers file during a run cause one more run. */
 public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRunner.Command> {
     public sealed interface Command {}
 
     /**
-     * Runs the command, because the file has changed.
+     * Runs the command, because the peers file has changed.
      *
      * @param replyTo receives the result of the next run
      */

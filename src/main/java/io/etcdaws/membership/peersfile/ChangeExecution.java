@@ -22,7 +22,7 @@ final class ChangeExecution {
         this.command = command;
     }
 
-    /** Blocks until the end or the timeout. Used once. */
+    /** Runs the command, and blocks until it ends or times out. Call this only once. */
     Result run() {
         ProcessBuilder builder = new ProcessBuilder(command.argv()).redirectErrorStream(true);
         builder.environment()

@@ -17,7 +17,10 @@ public final class ConfirmationFile {
         this.file = new SharedFile(StartLock.beside(peersFile, ".confirmed"));
     }
 
-    /** The clock may have been set in either direction. A file that cannot be read counts as missing. */
+    /**
+     * Whether this node has confirmed a restore recently. A time in the near future counts, too, because the clock may have been set in either
+     * direction. A file that cannot be read counts as missing.
+     */
     public boolean isRecent(Instant now) {
         try {
             return file.read()

@@ -39,12 +39,12 @@ public final class EntryFile implements EntryStore {
         new SharedFile(path()).replace(of.cluster() + " " + of.member() + " " + entry + "\n");
     }
 
-    /** Empty if the file is missing, cannot be read, or is about another member. */
+    /** Returns the noted entry of this member, or empty if the file is missing, cannot be read, or is about another member. */
     public Optional<StoppedData.Noted> read(Identity of) {
         return line().filter(it -> it.of.equals(of)).map(it -> new StoppedData.Noted(it.entry, path().toString()));
     }
 
-    /** Empty if the file is missing or cannot be read. */
+    /** Returns the member that the file is about, or empty if the file is missing or cannot be read. */
     public Optional<Identity> member() {
         return line().map(Line::of);
     }

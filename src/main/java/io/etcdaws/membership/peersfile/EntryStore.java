@@ -4,9 +4,9 @@ import io.etcdaws.model.DataDirectory.Identity;
 import java.io.IOException;
 import java.util.OptionalLong;
 
-/** Keeps the highest log entry of this node's member outside its data, so that a volume that was rolled back shows. Blocks. */
+/** Keeps the highest log entry of this node's member outside its data, to detect a volume that was rolled back. Its calls block. */
 public interface EntryStore {
-    /** A number that changes whenever etcd writes to its files. Empty if they cannot be read. */
+    /** Returns a number that changes whenever etcd writes to its files, or empty if they cannot be read. */
     OptionalLong stampOfData();
 
     void note(Identity of, long entry) throws IOException;

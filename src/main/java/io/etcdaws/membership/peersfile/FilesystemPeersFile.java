@@ -65,7 +65,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         return target;
     }
 
-    /** The target of the path, which may not exist yet. */
+    /** Follows the symbolic links of a path, and returns their target, which may not exist yet. */
     static Path targetOf(Path path) throws IOException {
         Path target = path;
         for (int links = 0; Files.isSymbolicLink(target); links++) {

@@ -12,14 +12,14 @@ import java.util.Optional;
 /**
  * The data with which etcd was last allowed to start, in a file beside the peers file. docs/maintainers/formats.md has the format.
  *
- * @param logged the last entry of its log
- * @param stamp changes whenever one of its files does
- * @param trial the one before that start, if there was one
+ * @param logged the last entry of the data's log
+ * @param stamp changes whenever one of the data's files does
+ * @param trial the test of the data before that start, if there was one
  */
 public record LastStart(String member, long logged, long stamp, Optional<Trial> trial) {
     private static final String ENDING = ".start";
 
-    /** Empty if the file is missing or cannot be read. */
+    /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
     public static Optional<LastStart> read(Path peersFile) {
         try {
             List<String> lines = new SharedFile(StartLock.beside(peersFile, ENDING))
@@ -45,7 +45,7 @@ public record LastStart(String member, long logged, long stamp, Optional<Trial> 
         new SharedFile(StartLock.beside(peersFile, ENDING)).replace(text);
     }
 
-    /** Whether etcd has logged nothing since. Each etcd that gets to serve logs an entry about itself. */
+    /** Whether etcd has logged nothing since this start. If so, it has not served, because each etcd that serves logs an entry about itself. */
     public boolean isStill(StoppedData data) {
         return member.equals(data.of().member().toString()) && logged == data.logged();
     }

@@ -23,7 +23,7 @@ public record PeriodicLock(Path path) {
         return new PeriodicLock(StartLock.beside(peersFile, ".periodic"));
     }
 
-    /** Holds the lock until the result is closed, or the process ends. It only informs, so periodic mode also runs without it. */
+    /** Holds the lock until the result is closed, or the process ends. The lock only informs other processes, so periodic mode also runs without it. */
     public Closeable take() {
         try {
             // A pipe would block if it were opened only for writing.
@@ -40,7 +40,10 @@ public record PeriodicLock(Path path) {
         }
     }
 
-    /** Only for other processes: Linux releases the lock when its holder closes any channel to the file. */
+    /**
+     * Returns the state of the lock. The process that holds it must not call this, because Linux releases a lock when its holder
+     * closes any channel to the file.
+     */
     public State state() {
         if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             return State.NEVER_TAKEN;

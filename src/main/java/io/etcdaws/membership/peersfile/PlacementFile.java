@@ -23,7 +23,7 @@ public final class PlacementFile {
         this.file = new SharedFile(StartLock.beside(peersFile, ".instances"));
     }
 
-    /** A file that cannot be read counts as empty, so its members stay. */
+    /** Returns the stored placements. A file that cannot be read counts as empty, so it causes no removal of a member. */
     public Placements read() {
         try {
             Map<Identity, Place> places = new HashMap<>();

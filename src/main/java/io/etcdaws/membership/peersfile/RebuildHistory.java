@@ -24,12 +24,12 @@ public final class RebuildHistory {
         this.path = StartLock.beside(peersFile, ".rebuilds");
     }
 
-    /** How many members were rebuilt recently. An attempt to rebuild the present one does not count. */
+    /** Returns how many members of this node were rebuilt recently. An attempt to rebuild the current member does not count. */
     public int countBefore(MemberId present, Instant now) {
         return recentExcept(present, now).size();
     }
 
-    /** Also forgets the rebuilds that no longer count. */
+    /** Records the rebuild of a member, and forgets the rebuilds that no longer count. */
     public void add(MemberId member, Instant now) throws IOException {
         List<String> lines = new ArrayList<>(recentExcept(member, now));
         lines.add(member + " " + now.truncatedTo(ChronoUnit.SECONDS));

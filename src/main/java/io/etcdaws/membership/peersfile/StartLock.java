@@ -20,12 +20,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A lock file beside the peers file, so that only one etcd-aws process decides how etcd starts. Its time of change is
- * the last start of etcd.
- */
+/** A lock file beside the peers file, so that only one etcd-aws process decides how etcd starts. Its modification time is the last start of etcd. */
 public final class StartLock {
-    /** If etcd exits sooner, the peers may know the reason. */
+    /** If etcd exits within this time after its start, the peers may know the reason. */
     private static final Duration EARLY = Duration.ofMinutes(1);
 
     /** The locks that this process holds. Linux releases a lock when any channel to its file is closed, so no second one is opened. */
@@ -34,7 +31,7 @@ public final class StartLock {
     private final Path path;
     private @Nullable FileChannel held;
 
-    /** If the peers file is a symbolic link, the lock is beside its target. */
+    /** Creates the lock for a peers file. If the peers file is a symbolic link, the lock is beside its target. */
     public StartLock(Path peersFile) {
         this.path = beside(peersFile, ".lock");
     }
@@ -96,7 +93,10 @@ public final class StartLock {
         }
     }
 
-    /** The user of etcd needs the file, too, even if root was first. That user may have put a link here. */
+    /**
+     * Gives the lock file to the owner of its directory, because etcd's user needs the file even if root has created it. Links are not followed,
+     * because that user may have put one here.
+     */
     private void giveToOwnerOfDirectory(Path file) {
         try {
             Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)

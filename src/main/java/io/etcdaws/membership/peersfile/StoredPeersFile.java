@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** Reads a member's peers file back, in whichever format it was written. */
 public final class StoredPeersFile {
-    /** An option in any format: {@code ETCD_NAME=a}, {@code --name=a} or {@code "name": "a",}. */
+    /** Matches an option in any format: {@code ETCD_NAME=a}, {@code --name=a} or {@code "name": "a",}. */
     private static final Pattern OPTION =
             Pattern.compile("(?:export )?(?:ETCD_|--|\")?([A-Za-z_-]++)\"?(?:=|: )\"?(.*?)\"?,?");
 
@@ -35,7 +35,7 @@ public final class StoredPeersFile {
         }
     }
 
-    /** Empty unless the text has a valid initial cluster that lists its own member. */
+    /** Returns the initial cluster in the text, or empty unless that cluster is valid and lists the file's own member. */
     public static Optional<InitialCluster> parse(String text) {
         Map<String, String> options = optionsOf(text);
         String name = options.getOrDefault("name", "");

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps the witnesses of this node's member beside the peers file, as one line: {@code CLUSTER MEMBER VOTER,VOTER}. */
+/** Keeps the {@link Witnesses} of this node's member beside the peers file, as one line: {@code CLUSTER MEMBER VOTER,VOTER}. */
 public final class WitnessFile implements WitnessStore {
     private final Path path;
 

@@ -4,9 +4,9 @@ import io.etcdaws.model.Witnesses;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Keeps the witnesses of this node's member for the next process. Blocks. */
+/** Keeps the {@link Witnesses} of this node's member for the next process. Its calls block. */
 public interface WitnessStore {
-    /** Empty if none are kept, or they cannot be read. */
+    /** Returns the stored voters, or empty if none are stored or they cannot be read. */
     Optional<Witnesses> read();
 
     void write(Witnesses witnesses) throws IOException;

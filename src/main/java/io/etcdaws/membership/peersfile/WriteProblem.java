@@ -10,7 +10,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Why the file cannot be written, for the operator. */
+/** Tells the operator why the peers file cannot be written. */
 final class WriteProblem extends IOException {
     /** Fixes for errors of the kernel. */
     private static final Map<String, String> REMEDIES = Map.of(
@@ -35,7 +35,7 @@ final class WriteProblem extends IOException {
         super(message);
     }
 
-    /** The file, the cause and the fix. */
+    /** Returns a message that names the peers file, the cause of the failed write, and the fix. */
     static String explain(Path path, Exception problem) {
         return "cannot write the peers file " + path + ": " + cause(path, problem);
     }

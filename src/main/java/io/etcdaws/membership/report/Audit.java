@@ -32,12 +32,12 @@ public record Audit(Instant at, Node who, ChangeMembership decision, ChangeOutco
         return decision.basis().members();
     }
 
-    /** One line of JSON, with members as etcd lists them and ids as etcd logs them. */
+    /** Returns this record as one line of JSON, with members as etcd lists them and ids as etcd logs them. */
     public String toJson() {
         return asJson().toString();
     }
 
-    /** The same as a tree. */
+    /** Returns this record as a JSON tree, with the content of {@link #toJson}. */
     public JsonObject asJson() {
         JsonObject changed = new JsonObject();
         changed.addProperty("kind", change().kind());

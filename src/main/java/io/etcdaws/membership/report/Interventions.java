@@ -10,7 +10,7 @@ import java.util.concurrent.CancellationException;
 public interface Interventions {
     void tried(Observation seen, Intervention intervention, ChangeOutcome outcome);
 
-    /** Makes a call to etcd that blocks, and reports its outcome. */
+    /** Makes a blocking call to etcd, and reports its outcome to {@link #tried}. */
     default void carryOut(Observation seen, Intervention intervention, Runnable call) {
         ChangeOutcome outcome = new ChangeOutcome.Changed(intervention.basis().members(), "etcd confirmed it");
         try {

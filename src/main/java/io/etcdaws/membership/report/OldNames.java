@@ -21,7 +21,7 @@ public final class OldNames {
     public static final Map<String, String> CONDITIONS =
             Map.of("tag_differs", "mark_differs", "tag_refused", "mark_refused");
 
-    /** A condition that only the old metric has. As one of today's, it would raise an alert for the default settings. */
+    /** The name of a condition that only the old metric has. In today's metric, it would raise an alert for the default settings. */
     public static final String DEFAULT_TOKEN = "default_token";
 
     private static final Map<String, String> FIELDS =
@@ -70,7 +70,7 @@ public final class OldNames {
         return policy.role() == Policy.Role.MEMBER && policy.clusterToken().equals("etcd-cluster");
     }
 
-    /** The rule's number, such as {@code 5a}. A later rule has its name instead. */
+    /** Returns the old number of a rule, such as {@code 5a}, or the rule's name if the rule was added later. */
     public static String numberOf(Rule rule) {
         return oldRule(rule).number();
     }

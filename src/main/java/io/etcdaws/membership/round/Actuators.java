@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * The means by which a run changes the world.
+ * The means by which a run changes the peers file, the members and the group.
  *
  * @param writerDispatcher where the writer of the peers file runs, because it blocks
  * @param changeCommand runs the operator's command after the peers file has changed, if there is one
@@ -36,7 +36,7 @@ public record Actuators(
     /** Saves a last snapshot of this node's member, and describes it for people. */
     @FunctionalInterface
     public interface SnapshotSaver {
-        /** Reads the files of a stopped etcd if they are given, and otherwise asks the running etcd. */
+        /** Saves a snapshot from the files of a stopped etcd if they are given, and otherwise from the running etcd. */
         CompletionStage<String> save(Observation seen, Optional<LocalFiles> stopped);
     }
 }

@@ -3,7 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.ExitCode;
 
-/** What a run needs next for its first decision. It gets the blame if the run times out before that. */
+/** What a run needs next for its first decision. If the run times out before that decision, the error names it as the cause. */
 enum Awaited implements TimeLimit.Command {
     DISK(
             ExitCode.TIMED_OUT,
@@ -28,7 +28,7 @@ enum Awaited implements TimeLimit.Command {
         this.problem = problem;
     }
 
-    /** Trying the lock again takes no time, so a timeout still names the lock. */
+    /** Returns what the run waits for after this. Trying the lock again takes no time, so a timeout during the retry still names the lock. */
     Awaited followedBy(Awaited next) {
         return this == LOCK && next == DISK ? LOCK : next;
     }

@@ -28,12 +28,12 @@ record DataActions(RunPorts ports) {
                 .exceptionally(failure -> done);
     }
 
-    /** Notes beside the data that this instance uses it. Nobody waits for that. */
+    /** Notes beside the data that this instance uses it, and does not wait for the write. */
     void claim(InstanceId instance) {
         ports.blocking().execute(() -> ports.files().claim(instance));
     }
 
-    /** Only periodic mode on a member stores them. Nobody waits for that. */
+    /** Stores the placements if they have changed, and does not wait for the write. Only periodic mode on a member stores them. */
     void storeIfChanged(Placements known, LocalFiles.Contents stored) {
         if (ports.isPeriodic() && ports.policy().role() == Policy.Role.MEMBER && !known.equals(stored.placements())) {
             ports.blocking().execute(() -> ports.files().store(known));
@@ -70,8 +70,8 @@ record DataActions(RunPorts ports) {
     }
 
     /**
-     * Blocks, and returns whether no etcd runs any more. It first notes a start of etcd. The next start then takes that one for a failure,
-     * waits for AWS and the peers, and learns why etcd must not run.
+     * Stops etcd, blocks, and returns whether no etcd runs any more. It first records a start of etcd. The next start then assumes that etcd has just
+     * failed, waits for AWS and the peers, and learns why etcd must not run.
      */
     boolean endEtcd() throws IOException {
         ports.files().allowStart();

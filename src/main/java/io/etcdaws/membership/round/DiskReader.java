@@ -11,7 +11,7 @@ import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 
-/** The readings of the local files that a run needs. Each of them blocks. */
+/** Reads the local files that a run needs. Each reading blocks. */
 record DiskReader(RunPorts ports) {
     /** Reads the files for a start with this node's own data. That needs no certificates. */
     Contents inspect() {
@@ -20,7 +20,10 @@ record DiskReader(RunPorts ports) {
         return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
     }
 
-    /** Begins a round. Empty if another etcd-aws process has the lock on the start of etcd. A plan changes nothing and needs no lock. */
+    /**
+     * Takes the lock on the start of etcd and reads the files, or returns empty if another etcd-aws process has the lock. A plan changes
+     * nothing and needs no lock.
+     */
     Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
         return ports.isPlan() || ports.files().tryLock() ? Optional.of(readBeforeProbes(last)) : Optional.empty();
     }
@@ -49,7 +52,10 @@ record DiskReader(RunPorts ports) {
         return contents.with(files.examine().orElse(difference));
     }
 
-    /** Completes an observation. An empty data directory only counts as lost if it was empty after the members listed this node as started. */
+    /**
+     * Reads the files again to complete an observation. An empty data directory only counts as lost if it was empty after the members
+     * listed this node as started.
+     */
     Contents readAfterProbes(Group group) throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
         Optional<RevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
@@ -59,7 +65,10 @@ record DiskReader(RunPorts ports) {
                 : contents;
     }
 
-    /** The result of a reading that has failed. A configured file may fail, and a signal may cancel the reading. Anything else is a bug, and is thrown. */
+    /**
+     * Returns the run's result for a failed reading. A configured file may be unusable, and a signal may cancel the reading. Any other
+     * failure is a bug, and is thrown.
+     */
     static RunResult explain(Throwable failure) {
         if (failure instanceof LocalFiles.Unusable) {
             return new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage()));
@@ -71,7 +80,7 @@ record DiskReader(RunPorts ports) {
         throw new IllegalStateException("unexpected error while reading local files: " + failure, failure);
     }
 
-    /** etcd is always down before one-shot mode ends, so there it only counts together with a flaw. */
+    /** Whether etcd was down in this observation. In one-shot mode etcd is always down, so there it only counts if the data has a flaw. */
     private boolean showsEtcdDown(Observation seen) {
         return seen.ownEtcd().reportedCluster().isEmpty()
                 && (ports.isPeriodic() || seen.dataDirectory().flaw().isPresent());

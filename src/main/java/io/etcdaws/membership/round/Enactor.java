@@ -50,7 +50,7 @@ final class Enactor {
 
     sealed interface Command {}
 
-    /** Precedes each decision, for the work that needs none. */
+    /** Announces an observation before each decision, for the work that needs no decision. */
     record Observed(Observation seen) implements Command {}
 
     /** Carries out the decision of a round. The next request may follow after the reply. */
@@ -64,7 +64,7 @@ final class Enactor {
 
     record StartWithOwnData(OwnDataEvidence.Start start, ActorRef<Outcome> replyTo) implements Command {}
 
-    /** Tells the reconciler when the operator's command no longer runs. No request follows. */
+    /** Asks for a message to the reconciler when the operator's command no longer runs. No request follows. */
     record Drain() implements Command {}
 
     private record Written(PeersFileWriter.Result result) implements Command {}
@@ -96,7 +96,7 @@ final class Enactor {
     private final ActorRef<GroupTagger.Command> tagger;
     private final ActorRef<HookKeeper.Command> hookKeeper;
 
-    /** The runs of the operator's command that have not ended. In periodic mode, they go on beside the states. */
+    /** The number of runs of the operator's command that have not ended. In periodic mode, they continue in any state of this actor. */
     private int runningCommands;
 
     private Enactor(
@@ -253,7 +253,7 @@ final class Enactor {
         return reply(task.replyTo(), Outcome.goOn(Ending.START_PENDING, why).because(why));
     }
 
-    /** Returns whether the file has another peer URL than the settings give. Periodic mode only warns at its start. */
+    /** Warns if the peers file has another peer URL than the settings give, and returns whether it has. Periodic mode only warns at its start. */
     private boolean warnOfOtherPeerUrl(FileTask task, InitialCluster file) {
         Optional<String> warning = OwnData.describeOtherPeerUrl(file, ports.policy());
         warning.filter(text -> !task.settled()).ifPresent(log::warn);
@@ -297,7 +297,7 @@ final class Enactor {
         });
     }
 
-    /** Says who carries out each kind of decision. */
+    /** Carries out each kind of decision, or forwards it to the actor that is in charge. */
     private final class Route implements Decision.Visitor<Behavior<Command>> {
         private final Enact request;
 

@@ -73,8 +73,8 @@ record GroupHistory(
     }
 
     /**
-     * Starts the time again, because an etcd with data may run. A machine that refuses connections now may just be
-     * booting.
+     * Restarts the time for which the group has been unchanged, because an etcd with data may run. A machine that refuses
+     * connections now may just be booting.
      */
     GroupHistory notQuiet() {
         return new GroupHistory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
@@ -101,7 +101,7 @@ record GroupHistory(
         return new GroupHistory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
     }
 
-    /** Begins with the placements that an earlier process has stored, unless this one knows some. */
+    /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
     GroupHistory orStored(Placements stored) {
         return placements.equals(Placements.NONE) ? with(stored) : this;
     }

@@ -102,7 +102,7 @@ record GroupTagger(
         return Outcome.goOn(Ending.GROUP_CALLED, "the group could not be tagged");
     }
 
-    /** The next round tries again. A failed round would end one-shot mode, so that mode only pauses. */
+    /** Returns the outcome of a tag that the next round tries again. A failed round would end one-shot mode, so that mode only pauses. */
     private Outcome postponed(AwsFailure why) {
         if (ports.isPeriodic()) {
             return Outcome.failed(why);

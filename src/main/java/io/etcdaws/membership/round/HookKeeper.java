@@ -36,21 +36,21 @@ import org.slf4j.LoggerFactory;
 final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     private static final Logger log = LoggerFactory.getLogger(HookKeeper.class);
 
-    /** The shortest timeout of a lifecycle hook is 30 s, and one heartbeat may fail. */
+    /** The time between two heartbeats. The shortest timeout of a lifecycle hook is 30 s, and one heartbeat may fail. */
     static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(10);
 
-    /** By then, a round that holds the instance has sent its own heartbeat. */
+    /** The timer only sends a heartbeat if no round has sent one for this long. A round that holds the instance sends its own before then. */
     private static final Duration OVERDUE = Duration.ofSeconds(15);
 
-    /** An instance continues within seconds after its lifecycle action is completed. If not, it is completed again. */
+    /** The time after which a lifecycle action is completed again if the instance still waits. Normally the instance continues within seconds. */
     private static final Duration UNTIL_COMPLETED_AGAIN = Duration.ofMinutes(1);
 
     sealed interface Command {}
 
-    /** The reconciler is told if the notice has changed. */
+    /** Delivers a reading of the notices. The reconciler is told if the notice has changed. */
     record NoticesRead(Node self, NoticeWatcher.Event event) implements Command {}
 
-    /** An answer about the group that is no part of an observation. It counts until the first decision. */
+    /** Delivers an answer about the group that is not part of an observation. The answer is used until the first decision. */
     record GroupSeen(Group group) implements Command {}
 
     record RoundBegan() implements Command {}
@@ -208,7 +208,10 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
 
     // Whether the group has the terminate hook.
 
-    /** Without the hook, a member must leave while its connections are drained. Until AWS has answered, the configuration is believed. */
+    /**
+     * Asks AWS whether the group has the terminate hook. Without the hook, a member must leave while its connections are drained. Until AWS has
+     * answered, the configuration is trusted.
+     */
     private void askForTerminateHook(Observation seen) {
         askedForHook = true;
         getContext()
@@ -327,7 +330,7 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
         return this;
     }
 
-    /** The hook also counts as handled if no hook of this program was waiting, because other hooks are not ours to complete. */
+    /** Marks the hook as handled, even if no hook of etcd-aws was waiting, because etcd-aws must not complete other hooks. */
     private Behavior<Command> onCompleted(Completed completed) {
         log.info("{}", completed.done());
         return handled(completed.request(), Outcome.goOn(Ending.GROUP_CALLED, completed.done()));

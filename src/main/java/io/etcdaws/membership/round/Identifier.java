@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The start of each run and command: finds out which instance this is, and whether it is terminating. On a member it replies only after the
- * first reading of the notices, because a terminating node must not join.
+ * Finds out which instance this is, and whether it is terminating, at the start of each run and command. On a member it replies only after the first
+ * reading of the notices, because a terminating node must not join.
  *
  * @param subscriber tells an actor each reading of the notices, and the first one before the reply
  * @param level at which the identity is logged
@@ -32,7 +32,7 @@ record Identifier(
 
     sealed interface Command {}
 
-    /** May be sent again after a failure. */
+    /** Asks which instance this is. The request may be sent again after a failure. */
     record Identify(ActorRef<MetadataReader.Reply> replyTo) implements Command {}
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}

@@ -109,7 +109,7 @@ public final class Inquirer {
         context.getChildren().forEach(context::watch);
     }
 
-    /** Completes {@code failure} if a request cannot be answered. */
+    /** Creates the actor, which completes {@code failure} if a request cannot be answered. */
     public static Behavior<Command> create(RunPorts ports, CompletableFuture<RunResult> failure) {
         Behavior<Command> inquirer = Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new Inquirer(context, timers, ports, failure).unidentified()));
@@ -226,7 +226,7 @@ public final class Inquirer {
         return Supervisor.escalating(Command.class).onMessage(Stop.class, stop -> Behaviors.stopped());
     }
 
-    /** The handlers of each state in which a request is being answered. After news, {@code next} continues. */
+    /** Returns the handlers of each state in which a request is being answered. {@code next} enters the same state with the updated request. */
     private BehaviorBuilder<Command> answering(Inquiry inquiry, Function<Inquiry, Behavior<Command>> next) {
         Duration timeout = ports.settings().timeout();
         return anyState()

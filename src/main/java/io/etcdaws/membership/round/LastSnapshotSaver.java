@@ -39,7 +39,7 @@ record LastSnapshotSaver(
     /** Begins an attempt. The next one may follow after the reply. */
     record Save(Cause cause, Observation seen) implements Command {}
 
-    /** A later observation, because a shutdown can be called off while a snapshot is saved. */
+    /** Delivers a later observation, because a shutdown can be called off while a snapshot is saved. */
     record Observed(Observation seen) implements Command {}
 
     private record Saved(String description) implements Command {}
@@ -94,8 +94,8 @@ record LastSnapshotSaver(
     }
 
     /**
-     * An etcd that may not be stopped may be down anyway, and then its files are saved, too. The stop and the saving are one future, so that
-     * a reload, which ends this actor, cannot come between them.
+     * Stops etcd if that is allowed, and saves its files if it is down for any reason. The stop and the saving are one future, so that a reload,
+     * which ends this actor, cannot come between them.
      */
     private Behavior<Command> stopping(Save save, boolean mayStop, Optional<String> streamed) {
         ClusterId cluster = save.seen().dataDirectory().cluster().orElseThrow();
@@ -133,7 +133,7 @@ record LastSnapshotSaver(
         context.pipeToSelf(work, (value, failure) -> failure == null ? done.apply(value) : new Failed(failure));
     }
 
-    /** The handler that each step of an attempt has. */
+    /** Returns the handler for failures, which each step of an attempt has. */
     private BehaviorBuilder<Command> attempting(Save save) {
         return Behaviors.receive(Command.class)
                 .onMessage(Failed.class, failed -> onFailed(save, describe(AwsFailure.causeOf(failed.failure()))));
@@ -153,7 +153,7 @@ record LastSnapshotSaver(
         return idle();
     }
 
-    /** The message of a file system's error may only be a path. */
+    /** Describes a failure. An error of the file system also gets its type, because its message may only be a path. */
     private static String describe(Throwable reason) {
         return reason.getMessage() == null || reason instanceof FileSystemException
                 ? reason.toString()

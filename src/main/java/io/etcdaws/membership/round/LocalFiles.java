@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The files on this machine. All calls block, and all but {@link #tryData} and {@link #stoppedSnapshot} only briefly. */
+/** The files on this machine. All calls block, but only {@link #tryData} and {@link #stoppedSnapshot} can take long. */
 public interface LocalFiles {
     /**
      * The state of the local files.
@@ -30,7 +30,7 @@ public interface LocalFiles {
      * @param machine the instance id that the hardware reports, if it does
      * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
-     * @param configFile only {@link #read} looks for it
+     * @param configFile etcd's own configuration file; only {@link #read} looks for it
      * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
      */
     record Contents(
@@ -69,7 +69,7 @@ public interface LocalFiles {
                     ownHosts);
         }
 
-        /** Whether the peers file belongs to this node. A copied disk has another node's file. */
+        /** Returns whether the peers file belongs to this node, and is up to date. A copied disk has another node's file. */
         PeersFileState peersFileOf(Node node) {
             if (!names(node.id())) {
                 return PeersFileState.MISSING;
@@ -79,7 +79,10 @@ public interface LocalFiles {
                     : PeersFileState.OUTDATED;
         }
 
-        /** Whether the peers file belongs to this instance, if its address is unknown. A file that cannot be read back then stays, because no other can be made. */
+        /**
+         * Returns the state of the peers file for an instance whose address is unknown. A file that cannot be parsed then counts as current, because
+         * no other file can be written.
+         */
         PeersFileState peersFileOf(InstanceId instance) {
             if (!names(instance)) {
                 return PeersFileState.MISSING;
@@ -92,7 +95,7 @@ public interface LocalFiles {
             return peersFile.flatMap(StoredPeersFile::parse);
         }
 
-        /** The same, unless the peer URL in the file no longer leads to the node with this address. */
+        /** Returns the cluster that the peers file describes, or empty if the file's own peer URL no longer leads to the node with this address. */
         Optional<InitialCluster> storedClusterAt(Address address) {
             return storedCluster().filter(it -> it.mayLeadTo(address, ownHosts));
         }
@@ -114,34 +117,34 @@ public interface LocalFiles {
     Contents inspect();
 
     /**
-     * Also loads the current certificates and password for the etcd client.
+     * Reads the state of the local files, and loads the current certificates and password for the etcd client.
      *
      * @throws Unusable if one of these files cannot be used
      */
     Contents read() throws Unusable;
 
-    /** Whether etcd's log is short. etcd would start nevertheless, so this is a reason to examine the data. */
+    /** Whether etcd's log has lost entries at its end. etcd would start nevertheless, so this is a reason to examine the data. */
     boolean hasShortLog();
 
-    /** If etcd has just failed with the data, starts a scratch etcd with a copy. {@link #examine} has the result. */
+    /** Starts a scratch etcd with a copy of the data if etcd has just failed with that data. {@link #examine} returns the result. */
     void tryData();
 
     /** Reads the data if no etcd uses it, and looks for the reason why etcd has exited. */
     Examination examine();
 
     /**
-     * The highest revision of a cluster in the database, and in the one that was set aside last, as for a restore that failed. It is 0 if they
-     * are missing or damaged, and empty if an etcd runs or they cannot be read.
+     * Returns the highest revision of a cluster in the database, or in the database that was set aside last, for example by a failed restore. The
+     * result is 0 if both are missing or damaged, and empty if an etcd runs or they cannot be read.
      */
     OptionalLong stoppedRevision(ClusterId cluster);
 
     /** Reads the database as a snapshot. The stream fails if an etcd uses the database meanwhile. */
     MemberSnapshot stoppedSnapshot() throws IOException;
 
-    /** Counts a rebuild of this member for the limit. */
+    /** Records a rebuild of this member, which counts against the limit on rebuilds. */
     void recordRebuild(MemberId member) throws IOException;
 
-    /** Takes the lock on the start of etcd; false if another etcd-aws process has it. */
+    /** Takes the lock on the start of etcd, or returns false if another etcd-aws process has it. */
     boolean tryLock();
 
     void unlock();
@@ -160,7 +163,7 @@ public interface LocalFiles {
     /**
      * Stops the etcd that runs with the data.
      *
-     * @return whether none runs any more; if not, this machine does not show its process
+     * @return whether no etcd runs any more; false means that its process cannot be found on this machine
      */
     boolean endEtcd() throws IOException;
 

@@ -57,7 +57,7 @@ record MemberEnactor(
     private record Ended(ChangeOutcome outcome) implements Command {}
 
     /**
-     * What stays from one request to the next.
+     * What this actor keeps from one request to the next.
      *
      * @param changer empty until the first request names this node
      * @param refusals how often etcd has refused since the last change
@@ -88,7 +88,10 @@ record MemberEnactor(
         return decision.reason().rule().isLeaving() ? changing(change, history) : checkingFile(change, history);
     }
 
-    /** A member that was added and cannot start would count against the quorum, and block other nodes. A node that leaves needs no file. */
+    /**
+     * Checks before a change that the peers file is writable. A member that was added and cannot start would count against the quorum, and block
+     * other nodes. A node that leaves needs no file, and skips this check.
+     */
     private Behavior<Command> checkingFile(Change change, History history) {
         writer.tell(new PeersFileWriter.CheckWritable(
                 context.messageAdapter(PeersFileWriter.Result.class, FileChecked::new)));
@@ -105,7 +108,7 @@ record MemberEnactor(
         return rebuilds ? recordingRebuild(change, history) : changing(change, history);
     }
 
-    /** Comes before the removal, so that no crash can hide a rebuild from the limit. */
+    /** Records a rebuild before the member is removed, so that no crash can hide the rebuild from the limit on rebuilds. */
     private Behavior<Command> recordingRebuild(Change removal, History history) {
         MemberId member = removal.decision().change().changedMember().orElseThrow();
         CompletionStage<MemberId> recorded = ports.onDisk(() -> {

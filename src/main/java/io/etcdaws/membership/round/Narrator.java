@@ -27,10 +27,10 @@ import org.slf4j.event.Level;
 final class Narrator {
     private static final Logger log = LoggerFactory.getLogger(Narrator.class);
 
-    /** In one-shot mode somebody is waiting. */
+    /** How often an unchanged line is repeated in one-shot mode, where somebody is waiting. */
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    /** Periodic mode runs for years. */
+    /** How often an unchanged line is repeated in periodic mode, which runs for years. */
     private static final Duration RARELY = Duration.ofMinutes(10);
 
     private final Duration reminder;
@@ -45,7 +45,7 @@ final class Narrator {
         this(mode, Level.INFO);
     }
 
-    /** What a round has seen, and what has hindered it, is logged at this level. */
+    /** Logs the observations and the obstacles of each round at the level {@code ofSights}. */
     Narrator(Mode mode, Level ofSights) {
         this.ofSights = ofSights;
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
@@ -65,7 +65,7 @@ final class Narrator {
         seenBefore = Set.copyOf(seen);
     }
 
-    /** The errors of a peer that is down differ from round to round, which is no news. */
+    /** Removes the error texts of silent peers from an observation. They differ from round to round, and must not count as a change. */
     private static Observation withoutErrors(Observation observation) {
         Map<Address, PeerState> peers = new HashMap<>(observation.peers());
         peers.replaceAll((address, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
@@ -128,7 +128,7 @@ final class Narrator {
         private String what = "";
         private Instant at = Instant.MIN;
 
-        /** For messages that are logged once. */
+        /** Remembers a message, and returns whether it differs from the last one. This is for messages that are logged only once. */
         boolean isNew(String next) {
             boolean isNew = !next.equals(what);
             what = next;

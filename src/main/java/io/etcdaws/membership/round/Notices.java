@@ -21,7 +21,10 @@ record Notices(Optional<Notice> notice, Instant since, boolean transferred) {
 
     private static final Logger log = LoggerFactory.getLogger(Notices.class);
 
-    /** Takes and logs an event. The last notice stays if the metadata cannot be read. A new one resets what was done for the old one. */
+    /**
+     * Returns the state after an event, and logs a change. The last notice stays if the metadata cannot be read. A new notice resets what
+     * was done for the old one.
+     */
     Notices after(NoticeWatcher.Event event, Instant now) {
         Optional<Notice> heard = event.fold(NoticeWatcher.Noticed::notice, unknown -> {
             log.warn("cannot read termination notices: {}", unknown.message());

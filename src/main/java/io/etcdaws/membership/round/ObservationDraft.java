@@ -79,7 +79,7 @@ record ObservationDraft(
                 self, policy, history, group, peers, Optional.of(new LookUpAnswer(asked, found, at)));
     }
 
-    /** The instances to look up after all probes. One that was looked up less than {@code maxAge} ago is left out. */
+    /** Returns the instances to look up in EC2 after all probes. An instance that was looked up less than {@code maxAge} ago is left out. */
     LookUps lookUpsNeeded(Instant now, Duration maxAge) {
         // For a proxy, the instances outside the group only matter for the advice about a lost quorum.
         if (policy.role() == Role.PROXY && serving().anyMatch(Serving::healthy)) {
@@ -140,7 +140,7 @@ record ObservationDraft(
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
     }
 
-    /** Leaves the notices and the results of this node's actions blank, because other actors know them. */
+    /** Returns the facts about this process. The notices and the results of this node's actions stay blank, because other actors add them. */
     private ProcessFacts process(GroupHistory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
         PendingChanges periodic = learned.pending();
         Map<MemberId, Instant> idle = new HashMap<>();
@@ -163,7 +163,7 @@ record ObservationDraft(
                 files.configFile());
     }
 
-    /** Empty in one-shot mode, which has no earlier answer. */
+    /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */
     private Set<InstanceId> lost() {
         return policy.periodic().isPresent() ? history.pending().lostBy(group) : Set.of();
     }
@@ -191,7 +191,7 @@ record ObservationDraft(
                 .findFirst();
     }
 
-    /** Voters that serve. What EC2 says about them proves nothing. */
+    /** Returns the voters that serve. What EC2 says about their instances does not prove that they are gone. */
     private Set<MemberId> servingVoters() {
         return serving()
                 .filter(serving -> !serving.learner())
@@ -203,7 +203,7 @@ record ObservationDraft(
         return peers.values().stream().filter(Serving.class::isInstance).map(Serving.class::cast);
     }
 
-    /** What AWS says about the instance of a member. Without a new answer, the last one stays. */
+    /** Returns what AWS says about the instance of a member. Without a new answer, the last answer stays. */
     private Optional<Sighting> read(Member member) {
         Optional<InstanceId> id = InstanceId.fromName(member.name()).or(() -> lastSeenOn(member));
         return sighting(inGroup(member), inEc2(member))
@@ -213,7 +213,10 @@ record ObservationDraft(
                 .or(() -> Optional.ofNullable(history.sightings().get(member.id())));
     }
 
-    /** It counts only if no instance has the member's address now: the member may have moved with its network interface. */
+    /**
+     * Returns the instance on which a member was last seen. That instance counts only if no instance has the member's address now, because the member
+     * may have moved with its network interface.
+     */
     private Optional<InstanceId> lastSeenOn(Member member) {
         return peers.values().stream()
                 .filter(peer -> peer.reportedMembers().contains(member))
@@ -249,7 +252,7 @@ record ObservationDraft(
                         .or(() -> whereItServes(member)));
     }
 
-    /** By the member id that an etcd answers with, because the group does not know DNS names. */
+    /** Finds a member's instance by the member id that its etcd answers with, because the group does not know DNS names. */
     private Optional<Instance> whereItServes(Member member) {
         return peers.entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving serving

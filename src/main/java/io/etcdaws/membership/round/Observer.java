@@ -37,7 +37,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * files. It has one {@link PeerProber} for each peer of the last observation.
  */
 final class Observer {
-    /** A firewall may drop the other IP family, and an observation that takes too long forms no cluster. */
+    /**
+     * The timeout for probing the other IP family while a cluster may form. A firewall may drop that family, and an observation that takes
+     * too long forms no cluster.
+     */
     private static final Duration FOR_OTHER_FAMILY = Duration.ofSeconds(2);
 
     sealed interface Command {}
@@ -45,9 +48,9 @@ final class Observer {
     /**
      * Asks for an observation. The next request may follow after the reply.
      *
-     * @param examination what a closer look at this node's data has found before
+     * @param examination what an earlier examination of this node's data has found
      * @param lastGroup if it is present, AWS is not asked at all
-     * @param terminated their members are not probed, because such an address is silent until the timeout
+     * @param terminated terminated instances. Their members are not probed, because such an address is silent until the timeout
      */
     record Observe(
             Node self,
@@ -89,7 +92,7 @@ final class Observer {
         }
     }
 
-    /** The cause is an {@link AwsFailure}, or else a failure of the {@link DiskReader}. */
+    /** The observation has failed. The cause is an {@link AwsFailure}, or else a failure of the {@link DiskReader}. */
     record Failed(Throwable cause) implements Reply {
         @Override
         public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
@@ -100,7 +103,7 @@ final class Observer {
     /**
      * A request that is being answered.
      *
-     * @param id tells its probes from those of earlier requests
+     * @param id distinguishes its probes from those of earlier requests
      */
     private record Task(long id, Observe request, PauseSighting pause) {}
 
@@ -121,7 +124,7 @@ final class Observer {
         this.progress = progress;
     }
 
-    /** Tells {@code progress} what it waits for. */
+    /** Creates the actor, which tells {@code progress} what it waits for. */
     static Behavior<Command> create(
             RunPorts ports, ActorRef<GroupScanner.Command> scanner, ActorRef<Awaited> progress) {
 
@@ -167,7 +170,7 @@ final class Observer {
         return probing(task, draft, probes);
     }
 
-    /** Also probes the members that only the list of a peer names, as soon as that peer has answered. */
+    /** Probes the peers. A member that only a peer's member list names is probed as soon as that peer has answered. */
     private Behavior<Command> probing(Task task, ObservationDraft draft, Probes probes) {
         var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
         for (Endpoint peer : probes.added()) {

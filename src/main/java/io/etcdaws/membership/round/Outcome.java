@@ -5,7 +5,7 @@ import io.etcdaws.platform.aws.AwsFailure;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** How an action has ended, and so its round. */
+/** How an action has ended, which also ends its round. */
 sealed interface Outcome {
     <R> R fold(Function<GoOn, R> goOn, Function<RunResult, R> last);
 
@@ -13,7 +13,7 @@ sealed interface Outcome {
     enum Ending {
         /** The members have changed. */
         PROGRESS,
-        /** The old data is out of the way. */
+        /** The old data has been set aside. */
         DATA_SET_ASIDE,
         /** etcd is about to start, so the next round follows soon. */
         START_PENDING,

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node knows for a start with its own data, without asking any peer. {@link OwnData} has the rule.
+ * What a node knows for a start with its own data, without asking any peer. {@link OwnData} decides about that start.
  *
  * @param group empty if AWS has not described it yet
  */
@@ -29,7 +29,7 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
         return files.dataDirectory().holdsData() && group.isEmpty();
     }
 
-    /** Empty if this node has no data, or must ask its peers first. */
+    /** Decides about the start without asking a peer, or returns empty if this node has no data or must ask its peers first. */
     Optional<Start> decideWithoutPeers(Optional<Node> self, RunPorts ports) {
         Optional<String> doubt =
                 OwnData.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
@@ -47,7 +47,10 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
         return start;
     }
 
-    /** Once AWS has failed, a doubt alone no longer keeps etcd down. Empty if the start is still not known to be safe. */
+    /**
+     * Decides about the start after AWS or the metadata has failed. A doubt alone then no longer keeps etcd down. Returns empty if the start is
+     * still not known to be safe.
+     */
     Optional<Start> decideAfter(RunResult failure, Optional<Node> self, RunPorts ports) {
         Optional<Start> start = known(self, Optional.empty()).flatMap(it -> decide(it, ports));
         if (start.isPresent()) {
@@ -61,7 +64,7 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
                 .map(decision -> new Start(decision, known.self(), this));
     }
 
-    /** Empty if neither the metadata nor the hardware names this instance. */
+    /** Collects the facts for the rule, or returns empty if neither the metadata nor the hardware names this instance. */
     private Optional<OwnData.Known> known(Optional<Node> self, Optional<String> doubt) {
         return self.map(Node::id).or(files::machine).map(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));

@@ -28,10 +28,10 @@ record OwnDataStart(
         ActorRef<GroupScanner.Command> scanner,
         ActorRef<Awaited> progress,
         ActorRef<Reconciler.Command> reconciler) {
-    /** AWS answers within half a second. Without a network, this delays the start of etcd. */
+    /** How long a start normally waits for the metadata and AWS, which answers within half a second. Without a network, etcd starts this much later. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
-    /** A long wait for the tag leaves this much of the run, to write the peers file. */
+    /** The time at the end of a run that a long wait for the tag leaves for writing the peers file. */
     private static final Duration RESERVE = Duration.ofSeconds(3);
 
     sealed interface Command {}
@@ -44,7 +44,7 @@ record OwnDataStart(
 
     private record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
 
-    /** The time for the reply that is awaited is over. */
+    /** The wait for a reply has timed out. */
     private record Expired() implements Command {}
 
     static Behavior<Command> create(
@@ -108,7 +108,10 @@ record OwnDataStart(
         return report(files, Optional.empty(), Optional.empty());
     }
 
-    /** A group that comes too late is passed on, because its tag can still forbid the start if AWS fails afterwards. */
+    /**
+     * Reports the evidence to the reconciler. A late answer about the group is passed on, too, because its tag can still forbid the
+     * start if AWS fails afterwards.
+     */
     private Behavior<Command> report(Contents files, Optional<Node> self, Optional<Group> group) {
         timers.cancelAll();
         reconciler.tell(new Reconciler.OwnDataRead(new OwnDataEvidence(files, group), self));

@@ -27,7 +27,7 @@ final class Pacing {
     private final Pauses refusals;
     private final Pauses failures;
 
-    /** The jitter varies the interval, so that not all nodes call AWS at once. */
+    /** Creates the pauses of a run. {@code jitter} varies the interval, so that not all nodes call AWS at once. */
     Pacing(ReconcileSettings settings, UnaryOperator<Duration> jitter, Instant now) {
         this.settings = settings;
         this.jitter = jitter;

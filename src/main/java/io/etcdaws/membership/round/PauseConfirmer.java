@@ -43,7 +43,7 @@ final class PauseConfirmer {
         seen.pause().filter(it -> !it.isConfirmedBy(seen.self().id())).ifPresent(it -> confirm(it, seen));
     }
 
-    /** No round waits for the answer. */
+    /** Confirms the pause in a tag of the group. No round waits for the answer of AWS. */
     private void confirm(Pause pause, Observation seen) {
         group.setTag(
                         seen.self(),

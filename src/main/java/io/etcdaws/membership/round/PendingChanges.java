@@ -46,7 +46,7 @@ record PendingChanges(
         return new PendingChanges(Set.of(), Map.of(), Map.of(), Optional.empty(), Optional.empty());
     }
 
-    /** The expected instances that disappeared; empty if there is only one, which is normal. */
+    /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */
     Set<InstanceId> lostBy(Group group) {
         Set<InstanceId> gone = new HashSet<>(confirmed);
         gone.removeAll(expected(group));
@@ -73,7 +73,7 @@ record PendingChanges(
         return read.map(before::then).orElse(before);
     }
 
-    /** An instance that was not looked up yet counts as running. */
+    /** Returns the sighting for an instance that was not looked up yet. Such an instance counts as running. */
     private static Sighting unseen(InstanceId id) {
         return new Sighting(Optional.of(id), InstanceState.RUNNING, false, Instant.EPOCH, Instant.EPOCH, 0);
     }

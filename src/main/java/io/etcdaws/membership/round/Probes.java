@@ -33,7 +33,7 @@ record Probes(
     /** Limits how many addresses a wrong member list can make this node probe. */
     private static final int MOST_ENDPOINTS = 250;
 
-    /** Begins with this node's own etcd, and with every instance that is not terminated. */
+    /** Returns the first probes: this node's own etcd if it is a member, and every instance that is not terminated. */
     static Probes of(Group group, Node self, Role role, Function<Address, Endpoint> endpoints) {
         Stream<Address> own = role == Role.MEMBER ? Stream.of(self.address()) : Stream.empty();
         List<Instance> instances = group.instances().stream()
@@ -50,7 +50,7 @@ record Probes(
                 .withOtherFamily(endpoints);
     }
 
-    /** Takes the state of a peer, and adds the members in its list. */
+    /** Records the state of a peer, and adds probes for the members in its list. */
     Probes with(Address peer, PeerState state, Set<InstanceId> terminated, Function<Address, Endpoint> endpoints) {
         Map<Address, PeerState> known = new HashMap<>();
         states.forEach(known::put);
@@ -73,7 +73,7 @@ record Probes(
         return asking(listed, Collections.unmodifiableMap(known)).withOtherFamily(endpoints);
     }
 
-    /** A cluster in the other IP family must not look lost, or a node might form a second one. */
+    /** Adds probes in the other IP family if no member has answered. A cluster in that family must not look lost, or a node might form a second one. */
     private Probes withOtherFamily(Function<Address, Endpoint> endpoints) {
         if (otherFamily.isEmpty() || !areAnswered()) {
             return this;
@@ -86,7 +86,7 @@ record Probes(
         return more.areAnswered() ? withoutOtherFamilyExceptOf(members) : more;
     }
 
-    /** Where no member is listed, silence may only mean that the firewall allows one family. */
+    /** Drops the addresses of the other IP family at which no member is listed. Silence there may only mean that the firewall allows one family. */
     private Probes withoutOtherFamilyExceptOf(List<Member> members) {
         Map<Address, Endpoint> keptPeers = new HashMap<>(asked);
         Map<Address, PeerState> keptStates = new HashMap<>(states);

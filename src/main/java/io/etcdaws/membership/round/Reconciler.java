@@ -85,7 +85,7 @@ public final class Reconciler {
 
     record VotesChecked(VoteCheck check) implements Command {}
 
-    /** The next round follows without a pause. */
+    /** Asks for the next round without a pause. */
     public record DecideSoon() implements Command {}
 
     private record TimedOut(RunResult result) implements Command {}
@@ -231,7 +231,7 @@ public final class Reconciler {
         return locking(known, self);
     }
 
-    /** Runs on another thread. If the run has ended meanwhile, nobody else would release the lock. */
+    /** Takes the local lock and reads the files, on another thread. If the run has ended meanwhile, it releases the lock, because nobody else would. */
     private Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
         try {
             return new DiskReader(ports).lockAndRead(last);
@@ -302,7 +302,7 @@ public final class Reconciler {
                         : fail(known, DiskReader.explain(cause)));
     }
 
-    /** The hook keeper needs a group for its heartbeats, even if no observation ever ends. */
+    /** Passes the group to the {@link HookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
     private Group shared(Group group) {
         hookKeeper.tell(new HookKeeper.GroupSeen(group));
         return group;
@@ -322,7 +322,7 @@ public final class Reconciler {
         };
     }
 
-    /** The hook keeper adds the latest notice, so that a node that was told to terminate meanwhile does not join. */
+    /** Lets the {@link HookKeeper} add the latest notice to an observation, so that a node that was told to terminate meanwhile does not join. */
     private Behavior<Command> review(ReconcilerState known, Basis basis, Observer.Found found) {
         hookKeeper.tell(new HookKeeper.Review(found.seen()));
         return reviewing(known, basis, found);
@@ -363,7 +363,7 @@ public final class Reconciler {
         return acting(known);
     }
 
-    /** Without AWS, etcd can still start with its own data. */
+    /** Handles a failure of AWS or the metadata: etcd starts with its own data if that is safe, and otherwise the round fails. */
     private Behavior<Command> startWithOwnDataOrFail(ReconcilerState known, RunResult failure) {
         return known.ownData()
                 .flatMap(evidence -> evidence.decideAfter(failure, known.self(), ports))
@@ -462,7 +462,7 @@ public final class Reconciler {
 
     // What all states have in common.
 
-    /** The handlers that every state of a run has. After news, {@code stay} enters the same state with that news. */
+    /** Returns the handlers that every state of a run has. After a child's report, {@code stay} enters the same state with the updated value. */
     private BehaviorBuilder<Command> anyState(
             ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
         return Supervisor.escalating(Command.class)
@@ -474,7 +474,7 @@ public final class Reconciler {
                 .onMessage(TimedOut.class, timedOut -> onTimedOut(known, timedOut.result()));
     }
 
-    /** The handlers of each state but {@code acting}, which is the only one that a request to finish waits for. */
+    /** Returns the handlers of each state except {@code acting}, which is the only state that a request to finish waits for. */
     private BehaviorBuilder<Command> interruptible(
             ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
         return anyState(known, stay).onMessage(Finish.class, finish -> draining(known));

@@ -81,7 +81,10 @@ record ReconcilerState(
                 .orElse(Recheck.NONE);
     }
 
-    /** A terminating instance does not pause beyond its next heartbeat. In the warm pool it does, because it may run there for weeks. */
+    /**
+     * Shortens a pause, so that a terminating instance does not miss its next heartbeat. An instance in the warm pool keeps the full pause, because
+     * it may run there for weeks.
+     */
     Duration untilHeartbeatAtMost(Duration pause) {
         boolean inPool = last.filter(it -> it.decision().reason().rule() == Rule.ENTER_WARM_POOL)
                 .isPresent();
@@ -103,7 +106,7 @@ record ReconcilerState(
         return new ReconcilerState(round, self, ownData, history, last, Optional.of(unlistedSince.orElse(now)), news);
     }
 
-    /** The decision has taken all news into account, so the round is no longer urgent. */
+    /** Returns the state after a decision. The decision has taken all reports into account, so the round is no longer urgent. */
     ReconcilerState decided(Observation seen, Decision decision, List<Condition> conditions, GroupHistory learned) {
         return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
@@ -150,7 +153,7 @@ record ReconcilerState(
         return withOwnData(ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(group))));
     }
 
-    /** An answer that comes late counts only if no other one has come. */
+    /** Adds a late answer about the group to the evidence for a start with own data, unless another answer has come. */
     ReconcilerState withLateGroup(Group group) {
         return ownData.flatMap(OwnDataEvidence::group).isPresent() ? this : withGroup(group);
     }

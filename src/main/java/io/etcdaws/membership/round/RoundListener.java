@@ -4,7 +4,7 @@ import io.etcdaws.membership.report.Audit;
 import java.time.Instant;
 import java.util.List;
 
-/** Is notified of rounds, by one actor at a time. Must not block or fail. */
+/** A listener that is notified of rounds, by one actor at a time. It must not block or fail. */
 @FunctionalInterface
 public interface RoundListener {
     RoundListener NONE = all(List.of());

@@ -32,7 +32,7 @@ final class RoundReporter {
         return known.inNextRound(now);
     }
 
-    /** Returns the conditions that need attention, including those of this node's files. */
+    /** Logs an observation, and publishes and returns the conditions that need attention, including those of this node's files. */
     List<Condition> observed(Observation seen, LocalFiles.Contents files) {
         narrator.logObservation(seen);
         List<Condition> found = new ArrayList<>(Conditions.of(seen, ports.policy()));

@@ -70,7 +70,7 @@ public record RunPorts(
         return clock.instant();
     }
 
-    /** Works on the disk, on another thread. */
+    /** Runs work that blocks on the disk, on another thread. */
     <T> CompletionStage<T> onDisk(Callable<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         blocking.execute(() -> {

@@ -29,7 +29,7 @@ public record RunResult(
         this(exitCode, outcome, Optional.empty(), Optional.empty());
     }
 
-    /** It may end with a command, so nothing may be appended to it. */
+    /** Returns the outcome as text. The text may end with a command, so nothing may be appended to it. */
     public String message() {
         return outcome.toString();
     }

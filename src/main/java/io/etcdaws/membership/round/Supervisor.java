@@ -22,7 +22,7 @@ final class Supervisor {
 
     private Supervisor() {}
 
-    /** Passes all messages on to the run, and stops with it. */
+    /** Creates the parent actor, which passes all messages on to the run, and stops with it. */
     static <T> Behavior<T> of(Class<T> protocol, Behavior<T> run, Consumer<RunResult> onBug) {
         return Behaviors.setup(context -> {
             ActorRef<T> child = context.spawn(run, "run");
@@ -42,7 +42,7 @@ final class Supervisor {
         });
     }
 
-    /** Begins the handlers of an actor that watches its children. */
+    /** Returns a builder for the handlers of an actor that watches its children, and fails if one of them ends. */
     static <T> BehaviorBuilder<T> escalating(Class<T> protocol) {
         return Behaviors.receive(protocol).onSignal(Terminated.class, Supervisor::escalate);
     }

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class TimeLimit {
     sealed interface Command permits Awaited, Doing, Decided, Expired {}
 
-    /** What the run does after its last decision. */
+    /** Names what the run does after its last decision, for the message of a timeout. */
     record Doing(String activity) implements Command {}
 
     record Decided(Decision decision) implements Command {}
@@ -25,7 +25,7 @@ final class TimeLimit {
         this.atTimeout = atTimeout;
     }
 
-    /** Periodic mode has no time limit. */
+    /** Creates the actor. In periodic mode, which has no time limit, it ignores all messages. */
     static Behavior<Command> create(RunPorts ports, ActorRef<RunResult> atTimeout) {
         Duration timeout = ports.settings().timeout();
         return ports.isPeriodic()

@@ -49,7 +49,10 @@ record VoteChecker(
                 .build();
     }
 
-    /** Drops a request from a round that did not know the last result yet. Its comparison would forget the disputes of that result. */
+    /**
+     * Starts a comparison, but drops a request from a round that did not know the last result yet. Such a comparison would forget
+     * the disputes of that result.
+     */
     private Behavior<Command> compare(Compare request, VoteCheck last) {
         var comparer = actuators.comparer();
         if (comparer.isEmpty() || !request.seen().process().voteCheck().equals(last)) {

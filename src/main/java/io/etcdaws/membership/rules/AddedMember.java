@@ -84,8 +84,8 @@ record AddedMember(Member own, ClusterView view, Observation observation) {
     }
 
     /**
-     * etcd without data takes its ids from the first peer that answers, in the order of the URLs. Later peers do not matter, and
-     * waiting for them could withhold a vote that the quorum needs.
+     * Waits if the first peer that answers belongs to another cluster. An etcd without data takes its ids from that peer, in the order of the URLs.
+     * Later peers do not matter, and waiting for them could withhold a vote that the quorum needs.
      */
     private Optional<Decision> waitForOtherCluster() {
         if (!observation.dataDirectory().isEmpty()) {

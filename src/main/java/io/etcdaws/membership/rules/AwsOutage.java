@@ -22,7 +22,7 @@ public record AwsOutage(
         /** The round fails, unless etcd can start with its own data. */
         FAIL;
 
-        /** What the log adds to the failure, if the round does not fail. */
+        /** Returns the text that the log adds to the failure of AWS, or empty if the round fails. */
         public Optional<String> explain(Policy policy) {
             return switch (this) {
                 case USE_LAST_ANSWER ->

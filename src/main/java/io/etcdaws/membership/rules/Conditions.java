@@ -71,7 +71,7 @@ public final class Conditions {
                 .toList();
     }
 
-    /** What the members report about the whole cluster, for a machine that is none of them. */
+    /** Returns the conditions that the members report about the whole cluster, for a machine that is not a member. */
     public static List<Condition> fromOutside(Observation observation, Policy policy) {
         Conditions conditions = new Conditions(observation);
         conditions.checkSeveralClusters();
@@ -79,7 +79,7 @@ public final class Conditions {
         return conditions.conditions;
     }
 
-    /** Warns if a file's first certificate expires within three weeks. Nodes renew theirs months before. */
+    /** Returns a condition if the earliest expiry in a certificate file is within three weeks. Nodes renew their own certificates months before. */
     public static Optional<Condition> ofCertificates(String file, Instant expiry, Instant now) {
         String when = expiry.isBefore(now)
                 ? " expired on " + expiry + "; connections that need it fail"
@@ -229,7 +229,7 @@ public final class Conditions {
         }
     }
 
-    /** Only an operator knows which data may be deleted. */
+    /** Reports a full database. Only an operator knows which data may be deleted. */
     private void checkNoSpace(ClusterView view) {
         if (view.noSpace()) {
             add(
@@ -246,7 +246,7 @@ public final class Conditions {
         }
     }
 
-    /** etcd supports two consecutive minor versions in one cluster. */
+    /** Reports etcd versions that are too far apart. etcd supports two consecutive minor versions in one cluster. */
     private void checkVersionSkew(ClusterView view) {
         TreeMap<EtcdVersion, String> versions =
                 new TreeMap<>(Comparator.comparing(EtcdVersion::major).thenComparing(EtcdVersion::minor));
@@ -280,7 +280,10 @@ public final class Conditions {
         }
     }
 
-    /** Not while an instance is replaced, and not for what other conditions say: one zone, or two voters. */
+    /**
+     * Reports a zone whose loss would cost the quorum. It reports nothing while an instance is replaced, or for one zone or two voters,
+     * which other conditions cover.
+     */
     private void checkZoneHoldsQuorum(ClusterView view) {
         int voters = view.voters().size();
         Map<String, Long> zones = group.expected().stream()

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * member that has lost log entries keeps exiting until the leader changes.
  */
 public final class Damage {
-    /** Errors that come from the machine, from the version, or from a setting that the scratch etcd lacks. */
+    /** Matches errors that come from the machine, from the version, or from a setting that the scratch etcd lacks. */
     private static final Pattern OTHER_CAUSE = Pattern.compile(
             "no space left|quota exceeded|input/output error|permission denied|cannot allocate memory|out of memory|too many open files"
                     + "|address already in use|downgrad|v2-deprecation|too many learner");
@@ -28,7 +28,7 @@ public final class Damage {
     /**
      * Judges a trial in which the scratch etcd has failed with the copy.
      *
-     * @param withoutData its error with an empty directory, if it has failed there, too
+     * @param withoutData the error of a scratch etcd with an empty directory, if that has failed, too
      */
     public static Trial judge(StoppedData data, String version, String error, Optional<String> withoutData) {
         return findOtherCause(data, version, error, withoutData)
@@ -59,12 +59,12 @@ public final class Damage {
                 && !EtcdVersion.parse(installed).equals(EtcdVersion.parse(ofCluster));
     }
 
-    /** A cluster has version 3.0 until all its members have told theirs. */
+    /** Whether this is a real version of etcd. A cluster reports version 3.0 until all its members have told their versions. */
     static boolean isKnown(String version) {
         return EtcdVersion.parse(version).atLeast(3, 1);
     }
 
-    /** What is wrong with the data. The error is the one with which the real etcd has just exited. */
+    /** Returns what is wrong with the data, or empty if nothing is proven. {@code error} is the error with which the real etcd has just exited. */
     public static Optional<Flaw> find(StoppedData data, Optional<Trial> trial, Optional<String> error) {
         if (trial.isPresent() && trial.get().outcome() == Outcome.FAILS) {
             return Optional.of(Flaw.damage(
@@ -86,7 +86,10 @@ public final class Damage {
                 : Optional.empty();
     }
 
-    /** A scratch etcd cannot find that, because only the leader knows what this member has acknowledged. */
+    /**
+     * Whether etcd's error shows that its log has lost entries. A scratch etcd cannot find that, because only the leader knows what
+     * this member has acknowledged.
+     */
     private static boolean hasLostEntries(StoppedData data, Optional<String> error) {
         return error.orElse("").contains("is out of range [lastIndex(" + data.logged() + ")]");
     }

@@ -66,7 +66,7 @@ public final class Decider {
         throw new IllegalStateException("no rule applies to " + observation);
     }
 
-    /** Empty if the rule does not apply. A rule may assume that no earlier one applies. */
+    /** Returns the decision of a rule, or empty if the rule does not apply. A rule may assume that no earlier rule applies. */
     private Optional<Decision> apply(Rule rule) {
         return switch (rule) {
             // Without it, there would be no observation.
@@ -121,7 +121,7 @@ public final class Decider {
         };
     }
 
-    /** Starts the data unless its own cluster has quorum and a member list: the later rules then know more. */
+    /** Starts etcd with this node's data, unless the data's cluster has quorum and a member list. In that case the later rules know more. */
     private Optional<Decision> startWithoutOwnQuorum() {
         return switch (found.kind()) {
             case QUORUM ->
@@ -139,7 +139,10 @@ public final class Decider {
         };
     }
 
-    /** The old file may say `new`, and members that lost their data could form a second cluster with it. */
+    /**
+     * Rewrites the peers file of a member whose data is not visible, while its cluster has no quorum. The old file may say {@code new}, and members
+     * that lost their data could form a second cluster with it.
+     */
     private Optional<Decision> startWithUnseenData() {
         boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
         String why = "this node is a member of a cluster that has no quorum until more members start";
@@ -157,8 +160,9 @@ public final class Decider {
     }
 
     /**
-     * etcd refuses to join at another address than the list says, and only a quorum can correct the list. And members without a quorum may
-     * have missed that this member has run: without its log, it could elect one that lacks writes.
+     * Whether this added node must wait for a quorum before it starts. etcd refuses to join at another address than the list says, and only a
+     * quorum can correct the list. Also, members without a quorum may have missed that this member has run: without its log, it could elect a
+     * leader that lacks writes.
      */
     private boolean needsQuorumToJoin(Listed node) {
         return Self.isElsewhere(node.own, observation) || Self.hasRunHere(node.own, node.view, observation);
@@ -210,7 +214,10 @@ public final class Decider {
                 Rule.REPLACE_LOST_DISK.because(why, "etcd.data-dir is configured and contains no member"));
     }
 
-    /** Periodic mode only prepares a start of etcd before it has settled, and where one-shot mode does not. */
+    /**
+     * Whether periodic mode leaves a lost disk to the next start of etcd. Periodic mode only prepares a start before it has settled, and only on a
+     * node where one-shot mode does not do that.
+     */
     private boolean leavesItToNextStart() {
         return policy.periodic().isPresent()
                 && (observation.process().settled()

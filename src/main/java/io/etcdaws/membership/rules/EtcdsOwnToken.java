@@ -17,12 +17,12 @@ final class EtcdsOwnToken {
         return !policy.uniqueToken() && predecessor.isEmpty();
     }
 
-    /** Whether a token that gives a cluster's id must stay out of the file. etcd may have the configured one as a flag. */
+    /** Whether etcd may have this token as a flag, so that it must stay out of the peers file. Only the configured token can be such a flag. */
     static boolean mayBe(String token, Policy policy) {
         return !policy.uniqueToken() && token.equals(policy.clusterToken());
     }
 
-    /** What the operator must know before a cluster forms with a plain file, to be added to the reason. */
+    /** Returns the text to add to the reason when a cluster forms without {@code peers-file.unique-token}, or an empty text if that setting is on. */
     static String remark(Policy policy, Optional<String> predecessor) {
         if (policy.uniqueToken()) {
             return "";

@@ -53,7 +53,10 @@ import java.util.Optional;
 public record Forming(Observation observation, Policy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
 
-    /** A zone may have no capacity for hours. Only one part of a group can be more than half of it. */
+    /**
+     * How long more than half of the group waits for missing instances before it forms a cluster. A zone may have no capacity for hours, and only one
+     * part of a group can be more than half of it.
+     */
     static final Duration WITHOUT_THE_MISSING = Duration.ofMinutes(2);
 
     public static final String WAY_OUT_OF_FORMING =
@@ -148,7 +151,10 @@ public record Forming(Observation observation, Policy policy) {
                                 + " since it started. If they were started by mistake, restart etcd-aws")));
     }
 
-    /** The restore relies on the confirmation, and does not wait for this node again. */
+    /**
+     * Waits if this node has recently confirmed a restore, but AWS shows no tag. The restore relies on the confirmation, and does not
+     * wait for this node again.
+     */
     private Optional<Decision> waitForConfirmedRestore() {
         if (observation.tag().isPresent()
                 || !observation.dataDirectory().examination().confirmedRestore()) {
@@ -169,7 +175,10 @@ public record Forming(Observation observation, Policy policy) {
                 && group.clusters(peers, self).isEmpty();
     }
 
-    /** Only the id of the latest cluster gives the backup up. A flag that was forgotten in a unit names an older one, or none. */
+    /**
+     * Waits if the backup has an earlier cluster, or cannot be read. {@code --force-empty-cluster} only gives up the backup with the id of the latest
+     * cluster, because a flag that was forgotten in a unit names an older cluster, or none.
+     */
     private Optional<Decision> waitForEarlierBackup() {
         if (!policy.waitsIfBackupExists() || observation.tag().isPresent()) {
             return Optional.empty();
@@ -192,7 +201,10 @@ public record Forming(Observation observation, Policy policy) {
                                 "the group has no tag, and bootstrap.wait-if-backup-exists is on")));
     }
 
-    /** A group that begins with a backup gets an empty cluster only after an operator has given up another one. */
+    /**
+     * Waits for the first restore of a group that begins with a backup. Such a group gets an empty cluster only after an operator
+     * has given up another one.
+     */
     private Optional<Decision> waitForFirstRestore() {
         return policy.restoreFrom()
                 .filter(any -> predecessor().isEmpty() && overruledCluster().isEmpty())
@@ -209,8 +221,8 @@ public record Forming(Observation observation, Policy policy) {
     }
 
     /**
-     * The tagged cluster, if {@code --force-empty-cluster} names none. That form applies to this node only, and leaves the tag as it is: it
-     * may have been forgotten in a unit, and must not make other nodes set their data aside.
+     * Returns the tagged cluster if {@code --force-empty-cluster} names no cluster. That form of the flag applies to this node only, and leaves the
+     * tag as it is: the flag may have been forgotten in a unit, and must not make other nodes set their data aside.
      */
     private Optional<String> overruledCluster() {
         return observation
@@ -413,7 +425,7 @@ public record Forming(Observation observation, Policy policy) {
                 RULE.because(why, expected.stream().map(Describe::instance).toList())));
     }
 
-    /** A machine that boots refuses connections until its etcd has started. */
+    /** Waits until the group has been unchanged for a while, because a machine that boots refuses connections until its etcd has started. */
     private Optional<Decision> waitForStableGroup() {
         boolean stable =
                 observation.groupStableFor().compareTo(policy.stableMargin()) >= 0 && observation.groupScans() >= 2;

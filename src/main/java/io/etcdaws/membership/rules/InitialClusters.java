@@ -48,7 +48,7 @@ final class InitialClusters {
         return BootstrapId.of(urls, cluster.token());
     }
 
-    /** For a node with data. etcd ignores the list, and cannot form a second cluster with it if the data is lost. */
+    /** Returns the peers file for a node with data. etcd ignores the list, and cannot form a second cluster with it if the data is lost. */
     static InitialCluster toRestart(Observation observation, Policy policy) {
         Node self = observation.self();
         Optional<ClusterView> view = observation.clusters().view();
@@ -67,8 +67,8 @@ final class InitialClusters {
     }
 
     /**
-     * A member keeps its IP family, because the others only know that URL. Only EC2 can say that the instance has lost the address: a machine
-     * that boots may not have it yet.
+     * Returns this member's peer URL if it is in the other IP family. A member keeps its family, because the others only know that URL. Only EC2 can
+     * say that the instance has lost the address: a machine that boots may not have it yet.
      */
     private static Optional<PeerUrl> peerUrlInOtherFamily(Node self, DataDirectory data) {
         return data.peerUrls().stream().anyMatch(url -> url.host().equals(self.address()))
@@ -86,13 +86,16 @@ final class InitialClusters {
                 && !isListedAsLocal(own, observation);
     }
 
-    /** The same without knowledge of other nodes. */
+    /** Returns the peers file for a node with data that knows no other node. The file lists only this node. */
     static InitialCluster toRestart(Node self, DataDirectory data, Policy policy) {
         PeerUrl url = peerUrlInOtherFamily(self, data).orElse(policy.peerUrl(self.address()));
         return existing(self, List.of(entry(self.id(), url)));
     }
 
-    /** The same with the members of an earlier file, which may have said {@code new}. */
+    /**
+     * Returns the peers file for a node with data, with the members of an earlier file. The state is {@code existing}, even if
+     * that file said {@code new}.
+     */
     static InitialCluster toRestart(InitialCluster stored) {
         return new InitialCluster(State.EXISTING, stored.name(), stored.entries(), "", false);
     }
@@ -122,14 +125,14 @@ final class InitialClusters {
         return new Entry(name.value(), url.text());
     }
 
-    /** Exactly the listed members, which etcd requires to join. */
+    /** Returns the peers file for joining a cluster. It has exactly the listed members, as etcd requires. */
     static InitialCluster toJoin(ClusterView view, Observation observation) {
         return existing(observation.self(), entries(view.members(), Self.in(view, observation), observation));
     }
 
     /**
-     * The original list and token of the cluster. An etcd without data cannot form another cluster with it. A local peer URL of this node
-     * is never written, because etcd could then listen only there.
+     * Returns the peers file with the cluster's list and original token. An etcd without data cannot form another cluster with it. A local peer URL
+     * of this node is never written, because etcd could then listen only there.
      */
     static InitialCluster toFormAgain(ClusterView view, Observation observation, Policy policy) {
         Optional<Member> own = Self.in(view, observation);
@@ -146,7 +149,7 @@ final class InitialClusters {
                 && own.peerUrls().stream().allMatch(url -> url.host().isLocal());
     }
 
-    /** The list of a cluster that is forming, and lists this node. */
+    /** Returns the peers file for a cluster that other nodes are forming, and that lists this node. */
     static InitialCluster toFormWith(List<Member> members, String token, Observation observation) {
         Optional<Member> own = members.stream()
                 .filter(member -> Self.isAwaited(member, observation))
@@ -160,7 +163,7 @@ final class InitialClusters {
                 State.NEW, observation.self().id().value(), entries(members, own, observation), token, false);
     }
 
-    /** The token that gives this cluster id: the computed or the configured one. Empty if another token was used. */
+    /** Returns the computed or configured token that gives this cluster id, or empty if another token was used. */
     static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, Policy policy) {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
@@ -175,7 +178,7 @@ final class InitialClusters {
                 .findFirst();
     }
 
-    /** The started members, for a proxy. */
+    /** Returns the peers file of a proxy, which lists the started members. */
     static InitialCluster forProxy(ClusterView view, Observation observation) {
         List<Member> started = view.members().stream().filter(Member::started).toList();
         List<Entry> entries = entries(started, Optional.empty(), observation);
@@ -214,7 +217,7 @@ final class InitialClusters {
         return WRITABLE.matcher(name).matches();
     }
 
-    /** A substitute name. It must be unique, because etcd merges entries with the same name. */
+    /** Returns a substitute for a member's name. The name must be unique, because etcd merges entries with the same name. */
     private static String substitute(Member member, Set<String> taken, Observation observation) {
         return instanceOf(member, observation)
                 .map(InstanceId::value)

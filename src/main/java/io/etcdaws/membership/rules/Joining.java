@@ -70,7 +70,9 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 .or(this::waitForIpFamily);
     }
 
-    /** The members might not reach the new one, which would then keep all other nodes from joining. */
+    /**
+     * Waits if the cluster uses the other IP family. The members might not reach the new member, which would then keep all other nodes from joining.
+     */
     private Optional<Decision> waitForIpFamily() {
         return OtherIpFamily.ofCluster(view, observation)
                 .map(it -> Wait.untilSafe("an address in the IP family of the cluster", it.fix(), reason(it.text())));
@@ -96,7 +98,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 Rule.JOIN_CLUSTER.because(why, here.describe())));
     }
 
-    /** The cluster with quorum may have been started by mistake. */
+    /** Waits if the group also has members of another cluster, because the cluster with quorum may have been started by mistake. */
     private Optional<Decision> waitForOneCluster() {
         Set<ClusterId> clusters = ClusterFinder.clustersOfTheGroup(observation);
         if (clusters.stream().allMatch(view.id()::equals)) {
@@ -109,7 +111,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
     }
 
-    /** AWS's answer may lack the instances of the tagged cluster. */
+    /** Waits if the tag names another cluster and the group is incomplete, because the answer of AWS may lack the instances of the tagged cluster. */
     private Optional<Decision> waitForTaggedCluster() {
         Group group = observation.group();
         return group.clusterTag()
@@ -150,7 +152,10 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         return Optional.of(onlyTime ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
     }
 
-    /** etcd compares the member list at its first start, so only one node can join at a time. */
+    /**
+     * Waits while another node joins, or a member is listed at this node's address. etcd compares the member list at its first start, so only
+     * one node can join at a time.
+     */
     private Optional<Decision> waitForOtherJoins() {
         Optional<Member> atOwnAddress = view.members().stream()
                 .filter(member -> Self.isHere(member, observation))
@@ -171,7 +176,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                         reason("another node is joining, and only one can join at a time")));
     }
 
-    /** A new etcd exits unless it reaches a member at its peer URL. */
+    /** Waits if no voter has a usable peer URL, because a new etcd exits unless it reaches a member at its peer URL. */
     private Optional<Decision> waitForUsablePeerUrl() {
         List<UnusablePeerUrl> unusable = UnusablePeerUrl.in(view, observation);
         return unusable.stream()
@@ -231,7 +236,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                         + " later with the v3 API does)"));
     }
 
-    /** etcd accepts one learner at a time, so a ready one is promoted first. */
+    /** Adds this node as a learner. etcd accepts one learner at a time, so an existing learner must be promoted or removed first. */
     private Decision addAsLearner(String why) {
         Optional<Member> learner =
                 view.members().stream().filter(Member::learner).findFirst();

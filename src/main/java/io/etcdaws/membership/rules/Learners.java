@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** Finds learners to promote or remove. */
 record Learners(ClusterView view, Observation observation, Duration timeout) {
-    /** How much longer the timeout is while etcd receives its first snapshot, during which it reports no progress. */
+    /** The factor by which the timeout grows while etcd receives its first snapshot, during which it reports no progress. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
     /** The up-to-date learners on expected instances. */
@@ -28,7 +28,7 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
                 .toList();
     }
 
-    /** Whether its data may be a copy of wrong data, and the quorum can do without its vote. */
+    /** Whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
     static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
         Set<MemberId> disputed = observation.process().voteCheck().disputedIn(view);
         return disputed.contains(learner.id())
@@ -36,8 +36,8 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
     }
 
     /**
-     * A voter that drains, or is at the terminate hook, removes its member before it ends. That leaves the time to rebuild the
-     * learner from the data of the majority.
+     * Whether a quorum of healthy voters with undisputed data stays for now. A voter that drains, or is at the terminate hook, removes its member
+     * before it ends. That leaves the time to rebuild the learner from the data of the majority.
      */
     private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
         long held = view.voters().stream()

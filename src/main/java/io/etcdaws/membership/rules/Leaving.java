@@ -73,7 +73,7 @@ public final class Leaving {
         this.data = new LeavingData(observation, policy);
     }
 
-    /** The decision of a terminating node; empty for other nodes. */
+    /** Returns the decision of a terminating node, or empty for other nodes. */
     static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, Policy policy) {
         if (policy.periodic().isEmpty() && LastSnapshot.endsEtcd(observation)) {
             String why = "the group's desired capacity is 0, so etcd stays stopped: its writes would be in no snapshot";
@@ -85,7 +85,7 @@ public final class Leaving {
                 .map(leaving -> leaving.prepareTermination(found));
     }
 
-    /** The decision of a node that EC2 may terminate soon; empty if there is nothing to do. */
+    /** Returns the decision of a node that EC2 may terminate soon, or empty if there is nothing to do. */
     static Optional<Decision> decideIfAtRisk(ClusterView view, Observation observation, Policy policy) {
         return ifNoticed(observation, policy)
                 .filter(leaving -> !leaving.notice.isCertain())
@@ -150,7 +150,10 @@ public final class Leaving {
         return hold("a cluster with quorum", why);
     }
 
-    /** The data outlives the shutdown. Without a tag, other instances of the pool would form a second cluster beside it. */
+    /**
+     * Tags the group before the cluster is shut down into the warm pool, where its data survives. Without a tag, other instances of the pool
+     * would form a second cluster.
+     */
     private Optional<Decision> tagBeforeWarmPool(FoundClusters found) {
         boolean due = notice.kind() == Kind.WARM_POOL
                 && observation.tag().isEmpty()
@@ -161,7 +164,7 @@ public final class Leaving {
                 .map(view -> new WriteTag(ClusterTag.of(view.id()), Rule.TAG_GROUP.because(why, notice.evidence())));
     }
 
-    /** Members stay, because removing them one by one would leave a single copy of the data. */
+    /** Decides while the whole cluster is shut down. No member is removed, because removing them one by one would leave a single copy of the data. */
     private Decision shutDown(FoundClusters found) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
         LastSnapshot snapshot = observation.process().lastSnapshot();
@@ -227,7 +230,7 @@ public final class Leaving {
         return hold("more healthy voters", leaves() + ", but its member cannot leave: " + guard.get());
     }
 
-    /** The other nodes leave it alone, because they may not know of this node's notice. */
+    /** Removes a dead voter although the group is paused. The other nodes keep that voter, because they may not know of this node's notice. */
     private Optional<Decision> removeDeadVoterDespitePause(ClusterView view) {
         for (Member voter : view.voters()) {
             Removal.Verdict verdict = Removal.judge(voter, view, observation, policy);
@@ -243,7 +246,7 @@ public final class Leaving {
         return Optional.empty();
     }
 
-    /** Empty while this node waits for its replacement. */
+    /** Returns why this node's member leaves now, or empty while the node waits for its replacement. */
     private Optional<String> whyItLeavesNow(Member own, ClusterView view) {
         if (isSpare(Optional.of(own), view, observation)) {
             return Optional.of("the group has enough voters without it");
@@ -288,8 +291,8 @@ public final class Leaving {
     }
 
     /**
-     * The next leader by id. If several nodes are at risk, the leadership reaches one that is not, instead of moving
-     * back and forth.
+     * Chooses the next leader in the order of the member ids. If several nodes are at risk, the leadership then reaches a node that is not, instead
+     * of moving back and forth.
      */
     static Optional<Member> chooseNextLeader(Member own, ClusterView view, Predicate<Member> eligible) {
         List<Member> others = view.voters().stream()
@@ -323,7 +326,7 @@ public final class Leaving {
         return TerminateHook.waitAndExtend(waitingFor, Fix.of(WAY_OUT), reason(why), observation);
     }
 
-    /** A notice of the warm pool may be outdated: the instance may have just left the pool. */
+    /** Whether a hook may delay the end of this instance. A notice of the warm pool may be outdated: the instance may have just left the pool. */
     private boolean mayBeHeld() {
         return notice.kind() != Kind.INTERRUPTED
                 && (observation.waitsAt(Transition.TERMINATING)

@@ -9,7 +9,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
-/** What the data on a node that goes out of service may be worth, see {@link Leaving}. */
+/** Judges whether the data on a node that goes out of service may still be needed, for {@link Leaving}. */
 record LeavingData(Observation observation, Policy policy) {
     boolean mayHoldData() {
         return switch (observation.dataDirectory().content()) {
@@ -20,7 +20,10 @@ record LeavingData(Observation observation, Policy policy) {
         };
     }
 
-    /** This rule comes before those that keep data from starting. */
+    /**
+     * Whether etcd may start with the data. The rule {@code leave-cluster} comes before the rules that keep data from starting,
+     * so it repeats their checks.
+     */
     private boolean mayStartData() {
         return OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
                 && OwnData.refuseCopiedData(observation).isEmpty()
@@ -52,7 +55,10 @@ record LeavingData(Observation observation, Policy policy) {
         return observation.tag().stream().anyMatch(tag -> tag.replaces(cluster));
     }
 
-    /** If its etcd cannot provide one, the voters of a quorum save theirs. A cluster that has never served has no data to lose. */
+    /**
+     * Whether this node must save a last snapshot. If its etcd cannot provide one, the voters of a quorum save theirs instead. A cluster that has
+     * never served has no data to lose.
+     */
     boolean needsLastSnapshot(FoundClusters found) {
         if (LastSnapshot.canBeSaved(observation)
                 || (LastSnapshot.endsEtcd(observation)
@@ -71,7 +77,7 @@ record LeavingData(Observation observation, Policy policy) {
                 && found.withQuorum().stream().allMatch(this::isSecondCluster);
     }
 
-    /** The voters of a second cluster save only their own data. */
+    /** Whether the serving cluster is neither the tagged one nor the cluster of this node's data. Its voters then save only their own data. */
     private boolean isSecondCluster(ClusterView view) {
         return mayBeNeededBeside(view)
                 && observation.tag().filter(tag -> !tag.names(view.id())).isPresent();

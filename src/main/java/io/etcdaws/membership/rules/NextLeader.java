@@ -23,7 +23,7 @@ public final class NextLeader {
                 .toList();
     }
 
-    /** Empty if no candidate has told when its etcd started. */
+    /** Returns the candidate whose etcd started last, or empty if no candidate has told when its etcd started. */
     public static Optional<Member> choose(ClusterView view, Map<MemberId, Instant> started) {
         return candidates(view).stream()
                 .filter(voter -> started.containsKey(voter.id()))

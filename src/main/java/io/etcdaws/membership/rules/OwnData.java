@@ -78,7 +78,7 @@ public final class OwnData {
     }
 
     /**
-     * Why the peers may know a reason against the start.
+     * Returns why the peers may know a reason against the start of etcd, or empty if there is no such doubt.
      *
      * @param group empty if AWS has not answered
      */
@@ -98,7 +98,7 @@ public final class OwnData {
                 .map(it -> "the data may belong to another cluster than the group's");
     }
 
-    /** Empty if etcd can start without asking a peer. */
+    /** Returns why this node must ask its peers before etcd starts, or empty if etcd can start without them. */
     public static Optional<String> whyPeersAreAsked(Known known) {
         if (ShortLog.isIn(known.data())) {
             return Optional.of("the write-ahead log is short, so the other voters must have quorum");
@@ -115,7 +115,7 @@ public final class OwnData {
                 .or(known::doubt);
     }
 
-    /** Decides without asking a peer; empty if peers must be asked first. */
+    /** Decides about the start without asking a peer, or returns empty if the peers must be asked first. */
     public static Optional<Decision> decideWithoutPeers(Known known, Policy policy) {
         Optional<Refuse> unreadable = UnknownFormat.ofNote(known.data());
         if (unreadable.isPresent()) {
@@ -148,8 +148,8 @@ public final class OwnData {
     }
 
     /**
-     * If only the settings have changed, the file keeps its members. That needs no metadata, and keeps the peer URL at which the other
-     * members reach this one.
+     * Returns the peers file for a restart. If only the settings have changed, the file keeps its members. That needs no metadata, and keeps the peer
+     * URL at which the other members reach this one.
      */
     private static Optional<InitialCluster> toRestart(Known known, Policy policy) {
         return known.stored()
@@ -230,8 +230,8 @@ public final class OwnData {
     }
 
     /**
-     * The member of this data in the cluster's list. Without quorum, it does not count if its instance is gone: its disk may have been moved
-     * here, and be needed.
+     * Finds the member of this data in the cluster's list. Without quorum, the member does not count if its instance is gone: its disk may have been
+     * moved here, and be needed.
      */
     private static Optional<Member> listed(DataDirectory.Identity own, Observation observation) {
         boolean gone = Optional.ofNullable(observation.sightings().get(own.member()))
@@ -291,7 +291,10 @@ public final class OwnData {
                 + " terminate " + origin + " and delete the file " + InstanceNote.FILE + " beside the data instead";
     }
 
-    /** At another address of this instance, it is this node's own etcd that serves. */
+    /**
+     * Refuses the start, because the member of this data serves at another address. If that address belongs to this instance, the data is not a copy:
+     * this node's own etcd serves there.
+     */
     private static Decision refuseWhileServing(Address address, Observation observation) {
         Node self = observation.self();
         if (observation

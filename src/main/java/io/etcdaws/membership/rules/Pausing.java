@@ -14,7 +14,7 @@ import java.util.Set;
 /** Holds back the removals and transfers that the other rules decide during one evaluation (rule {@code pause} in docs/rules.md). */
 final class Pausing {
 
-    /** The rules after these would take this node for a member that can start. */
+    /** The rules whose wait ends the evaluation, because the later rules would treat this node as a member that can start. */
     private static final Set<Rule> BEFORE_A_START = Set.of(Rule.JOIN_CLUSTER, Rule.REPLACE_LOST_DISK);
 
     private final FoundClusters found;
@@ -26,12 +26,18 @@ final class Pausing {
         this.observation = observation;
     }
 
-    /** The pause that keeps a member in the cluster. One that is down must go if what AWS has announced would otherwise cost the quorum. */
+    /**
+     * Returns the pause that keeps a member in the cluster, or empty if none does. A member that is down is not kept if the terminations that AWS has
+     * announced would otherwise cost the quorum.
+     */
     static Optional<Pause> protecting(Member member, ClusterView view, Observation observation) {
         return observation.pause().filter(pause -> view.healthy(member) || !observation.isQuorumLeaving(view));
     }
 
-    /** Empty if the next rules decide: they may start etcd, or promote a learner. */
+    /**
+     * Returns a rule's decision, or a wait if the pause holds it back. Returns empty if the next rules should decide instead: they may start
+     * etcd, or promote a learner.
+     */
     Optional<Decision> filter(Rule rule, Decision decision) {
         Optional<Decision> wait = rule.isLeaving() ? Optional.empty() : holdBack(decision);
         if (wait.isPresent()) {

@@ -44,7 +44,7 @@ final class PeriodicRules {
         this.turn = new Turn(own, view, observation, periodic);
     }
 
-    /** Empty unless periodic mode has settled and this node's member is healthy. */
+    /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
     static Optional<PeriodicRules> of(Member own, ClusterView view, Observation observation, Policy policy) {
         return policy.periodic()
                 .filter(periodic -> observation.process().settled() && view.healthy(own))
@@ -64,14 +64,14 @@ final class PeriodicRules {
                 : overwriteTag(tag.get());
     }
 
-    /** Two nodes may write the same tag. */
+    /** Tags the group with its serving cluster if it is this node's turn. Two nodes may write the same tag. */
     private Optional<Decision> writeFirstTag(ClusterTag tag, String why) {
         return turn.hasCome(observation.process().untaggedSince())
                 ? Optional.of(writeTag(tag, "the cluster has quorum, and " + why))
                 : Optional.empty();
     }
 
-    /** Only the leader's node does this. */
+    /** Replaces the tag of a cluster that {@code --force-empty-cluster} has given up. Only the leader's node does this. */
     private Optional<Decision> overwriteTag(ClusterTag tag) {
         boolean givenUp = policy.givesUp(tag.cluster()) || (policy.overrulesTag() && !tag.replaces(view.id()));
         boolean due = turn.leads() && givenUp && !tag.names(view.id());

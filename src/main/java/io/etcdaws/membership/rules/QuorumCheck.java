@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param basis the cluster that the decision was based on
  */
 public record QuorumCheck(MembershipChange change, ClusterView basis) {
-    /** The member to be removed, if it did not answer before. */
+    /** Returns the member to be removed if it did not serve when the change was decided, or else empty. */
     public Optional<Member> removedAsDead() {
         return change instanceof Remove remove && !(basis.stateOf(remove.member()) instanceof Serving)
                 ? Optional.of(remove.member())

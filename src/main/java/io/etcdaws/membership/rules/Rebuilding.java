@@ -40,13 +40,15 @@ import java.util.Optional;
  * <p>If the member must stay, the later rules decide as for good data. It may be the only copy, so etcd starts with it, unless it has a {@link ShortLog}.
  */
 public final class Rebuilding {
-    /** A disk that fails more often is not worth another copy. */
+    /** The limit on recent rebuilds of one node. A disk that fails more often is not worth another copy. */
     private static final int MOST_REBUILDS = 2;
 
-    /** One other copy cannot be checked against anything, and the next failure would lose it. */
+    /**
+     * The number of other voters that a rebuild requires. A single other copy cannot be checked against anything, and the next failure would lose it.
+     */
     private static final int FEWEST_OTHER_VOTERS = 2;
 
-    /** etcd reserves two files of its write-ahead log. */
+    /** The disk space for the two files that etcd reserves for its write-ahead log. */
     private static final long LOG_BYTES = 128_000_000;
 
     private static final String RUNBOOK = "see \"A member has bad data\" in docs/runbooks.md";
@@ -88,7 +90,10 @@ public final class Rebuilding {
         return removeOwnMember(own, view).or(() -> giveUpLeadership(own, view));
     }
 
-    /** Other nodes cannot see data with which etcd does not start. Only the tag keeps them from forming a second cluster. */
+    /**
+     * Tags the group with the cluster of the bad data if no member answers. Other nodes cannot see data with which etcd does not start, so only the
+     * tag keeps them from forming a second cluster.
+     */
     private Optional<Decision> tagGroup() {
         ClusterId own = flaw.of().cluster();
         boolean hidden = observation.peers().values().stream()
@@ -120,8 +125,8 @@ public final class Rebuilding {
     }
 
     /**
-     * A node that joins copies the leader's data. Among a quorum of others is one with good data, so the leadership does not go round in a
-     * circle.
+     * Transfers the leadership away from this node's bad data, because a node that joins copies the leader's data. This requires a quorum of other
+     * voters: one of them has good data, so the leadership does not circle forever.
      */
     private Optional<Decision> giveUpLeadership(Member own, ClusterView view) {
         long others = view.votersExcept(own).stream().filter(view::isReachable).count();
@@ -135,7 +140,7 @@ public final class Rebuilding {
                         next, view, Rule.REBUILD_MEMBER.because(problem() + ", and its member is the leader")));
     }
 
-    /** Reports bad data, with the way out if it is not rebuilt. */
+    /** Reports bad data, with a fix for the operator if the member is not rebuilt. */
     public static Optional<Condition> condition(Observation observation, Policy policy) {
         return of(observation, policy).map(Rebuilding::condition);
     }
@@ -157,7 +162,7 @@ public final class Rebuilding {
                                 ToolCommand.START_ETCD)));
     }
 
-    /** Why etcd starts although its data is bad; empty if it is not. */
+    /** Returns why etcd starts although its data is bad, or empty if the data has no known flaw. */
     static Optional<String> describeStart(Observation observation) {
         return observation
                 .dataDirectory()
@@ -190,7 +195,7 @@ public final class Rebuilding {
                         observation, "restore the cluster on " + (alone ? "this node" : "a node with good data")));
     }
 
-    /** Why the member stays, and the way out. */
+    /** Returns why the member cannot be rebuilt now, with the fix, or empty if it can. */
     private Optional<Problem> findObstacle(Member own, ClusterView view) {
         return checkOtherVoters(own, view)
                 .or(() -> checkVersion(view))
@@ -227,7 +232,7 @@ public final class Rebuilding {
                         Fix.of("bring back " + voter + ". If its data is bad, too, " + RUNBOOK)));
     }
 
-    /** The data may not say which version has written it. */
+    /** Returns an obstacle if the installed etcd has another version than the cluster, because the data may not say which version has written it. */
     private Optional<Problem> checkVersion(ClusterView view) {
         String installed = observation
                 .dataDirectory()
@@ -267,7 +272,7 @@ public final class Rebuilding {
                                 ToolCommand.replaceInstance(observation.self().id()))));
     }
 
-    /** A node that could not join again does not leave. */
+    /** Returns an obstacle if this node could not join again after its member is removed. */
     private Optional<Problem> checkReturn(ClusterView view) {
         if (GroupAdmission.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
             return Optional.of(new Problem("this instance is not in service", GroupAdmission.FIX_IF_LEAVING));
@@ -281,7 +286,7 @@ public final class Rebuilding {
                         "the group or its tag has another cluster", Fix.of("correct that first", OwnCommand.DOCTOR)));
     }
 
-    /** The bad data stays on the disk. */
+    /** Returns an obstacle if the disk has no space for a second copy of the data, because the bad data stays on the disk. */
     private Optional<Problem> checkSpace(ClusterView view) {
         long needed = LOG_BYTES
                 + view.voters().stream()
@@ -297,7 +302,10 @@ public final class Rebuilding {
                                         "delete member.old-* in etcd's data directory. If that is not enough, enlarge the volume")));
     }
 
-    /** A learner or a member that is down does not wait for this, because etcd lets no node join until it is removed. */
+    /**
+     * Returns an obstacle while another node joins or leaves. A learner or a member that is down does not wait for that, because etcd lets no node
+     * join until such a member is removed.
+     */
     private Optional<Problem> checkOtherChanges(Member own, ClusterView view) {
         if (own.learner() || !(view.stateOf(own) instanceof PeerState.Serving)) {
             return Optional.empty();

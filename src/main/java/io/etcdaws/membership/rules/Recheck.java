@@ -25,14 +25,17 @@ public record Recheck(Optional<Group> group, Map<Address, Serving> healthy) {
     /** Every peer gets a full probe. */
     public static final Recheck NONE = new Recheck(Optional.empty(), Map.of());
 
-    /** A member that hears the leader but cannot answer it has a normal status. Only a full probe finds it. */
+    /**
+     * How often a round probes all peers fully. Only a full probe finds a member that hears the leader but cannot answer it,
+     * because its status is normal.
+     */
     private static final int ROUNDS_BETWEEN_FULL_PROBES = 10;
 
     public Recheck {
         healthy = Map.copyOf(healthy);
     }
 
-    /** What the round after this one may assume. */
+    /** Returns which peers the next round may ask only for their status. */
     public static Recheck after(long round, Observation seen, Decision decided) {
         Map<Address, Serving> healthy = new HashMap<>();
         seen.peers().forEach((address, state) -> {
@@ -68,7 +71,7 @@ public record Recheck(Optional<Group> group, Map<Address, Serving> healthy) {
         return group.equals(Optional.of(now));
     }
 
-    /** A member must also have applied what the others had in the last round. One whose disk hangs has not. */
+    /** Whether a member's status is unchanged, and it has applied what the others had in the last round. A member whose disk hangs falls behind. */
     private boolean isUnchanged(Serving before, @Nullable PeerState state) {
         return state instanceof Serving now
                 && now.equals(before.at(now.index(), now.database()))

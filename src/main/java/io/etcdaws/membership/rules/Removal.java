@@ -69,7 +69,7 @@ public final class Removal {
                         sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing)));
     }
 
-    /** Why the removal would risk the quorum; empty if it does not. */
+    /** Returns why the removal of a member would risk the quorum, or empty if it would not. */
     static Optional<String> guardQuorum(Member member, ClusterView view) {
         List<Member> left = view.votersExcept(member);
         return view.keepsQuorumWithout(member)
@@ -98,7 +98,7 @@ public final class Removal {
         return InstanceId.isCustomName(member.name()) && sighting.instance().isEmpty();
     }
 
-    /** The same if EC2 may not have been asked yet. */
+    /** Whether the member belongs to no instance of this account. If EC2 has not been asked yet, each member with a custom name counts as foreign. */
     public static boolean isForeign(Member member, Observation observation) {
         return observation
                 .sightingOf(member)
@@ -106,7 +106,7 @@ public final class Removal {
                 .orElseGet(() -> InstanceId.isCustomName(member.name()));
     }
 
-    /** How long EC2 must have said this before the instance counts as gone; empty if it may exist. */
+    /** Returns how long EC2 must report this state before the instance counts as gone, or empty if the state proves nothing. */
     private static Optional<Duration> timeToProve(Sighting sighting, Policy policy) {
         return switch (sighting.state()) {
             case SHUTTING_DOWN, TERMINATED -> Optional.of(Duration.ZERO);

@@ -44,7 +44,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/restore.md has the steps.
+ * Decides what each node does while one node restores a snapshot, so that the old cluster never comes back beside the restored one.
+ * docs/restore.md has the steps.
  *
  * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
  *
@@ -59,7 +60,7 @@ public final class Restoring {
     /** During this time, a cluster without quorum may only be starting, or electing a leader. */
     public static final Duration RECOVERY = Duration.ofSeconds(15);
 
-    /** An etcd that starts or stops during the probe looks the same as one that this node cannot read. */
+    /** The fix for an etcd that this node cannot read. An etcd that starts or stops during the probe looks the same. */
     private static final String FIX_OF_UNREADABLE =
             "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX;
 
@@ -97,7 +98,10 @@ public final class Restoring {
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
     }
 
-    /** The alarm CORRUPT does not make a cluster lost. A restored cluster may have that alarm, too, from its snapshot. */
+    /**
+     * Finds the old cluster, which does not count as lost only because of the alarm CORRUPT. A restored cluster may have that alarm, too, from its
+     * snapshot, and is not mistaken for the old one.
+     */
     private static FoundClusters findOld(ClusterTag tag, Observation observation) {
         FoundClusters found = ClusterFinder.findApartFromAlarm(observation);
         return found.serving().filter(tag::names).isPresent() ? observation.clusters() : found;
@@ -116,8 +120,8 @@ public final class Restoring {
     }
 
     /**
-     * The tag without the restore if the cluster that it would replace still serves. An etcd that was started by
-     * mistake does not count.
+     * Returns the tag without the restore if the cluster that the restore would replace still serves. An etcd that was started
+     * by mistake does not count.
      */
     private static Optional<ClusterTag> cancelled(ClusterTag tag, FoundClusters found) {
         return found.serving()
@@ -131,7 +135,10 @@ public final class Restoring {
                 || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));
     }
 
-    /** Only a stopped etcd has a last revision. The restoring node ends the restore, because only it knows that nothing has started. */
+    /**
+     * Keeps this node's data if it is newer than the restore may replace. Only a stopped etcd has a final revision. The restoring node cancels the
+     * restore, because only that node knows that nothing has started.
+     */
     private static Optional<Decision> keepNewerData(ClusterTag tag, Observation observation, Policy policy) {
         DataDirectory data = observation.dataDirectory();
         RevisionLimit limit = tag.limit().orElse(null);
@@ -229,7 +236,7 @@ public final class Restoring {
 
     // What the restoring node does.
 
-    /** Why no restore may begin on this node, and the way out; empty if it may. */
+    /** Returns why no restore may begin on this node, with the fix, or empty if a restore may begin. */
     public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
         Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
         boolean repeated =
@@ -294,7 +301,10 @@ public final class Restoring {
                         .map(rejection -> refuse(FIX_OF_UNREADABLE, why + ". " + rejection)));
     }
 
-    /** Why the old cluster may be running out of this node's sight. A restore then requires that the operator gives up its data. */
+    /**
+     * Returns why the old cluster may be running where this node cannot see it, or empty if enough nodes give a clear answer. With such a reason, a
+     * restore requires that the operator gives up the old data.
+     */
     public static Optional<String> whyMostAreUnclear(Observation observation) {
         List<String> unclear = observation
                 .otherInstances()
@@ -318,7 +328,7 @@ public final class Restoring {
         return waited.compareTo(RECOVERY) >= 0;
     }
 
-    /** Old members that do not obey the group's tag, if they are a quorum. */
+    /** Returns the old voters outside the group if they are a quorum, or else an empty list. They do not obey the group's tag. */
     private static List<String> membersOutside(Observation observation) {
         Optional<ClusterView> view = observation.clusters().view();
         List<Member> voters = view.map(ClusterView::voters).orElse(List.of());
@@ -355,7 +365,7 @@ public final class Restoring {
         return answers || exists;
     }
 
-    /** Such members do not obey the group's tag. */
+    /** Refuses a restore because of old members outside the group, which do not obey the group's tag. */
     public static Refuse outsideTheGroup(List<String> members) {
         return refuse(
                 "terminate their instances first, or attach them to the group again",
@@ -368,8 +378,8 @@ public final class Restoring {
     }
 
     /**
-     * The tag to write before a restore begins: a missing one, or that of a cluster that serves, to prove the permission. Without a cluster,
-     * another node may have just begun a restore, and its tag must not be overwritten with an older one.
+     * Returns the tag to write before a restore begins, to prove the permission: the missing tag of this node's cluster, or the current tag while a
+     * cluster serves. If none serves, another node may have just begun a restore, and its tag must not be overwritten with an older one.
      */
     public static Optional<ClusterTag> presentTag(Observation observation) {
         return observation.tag().isPresent()
@@ -378,9 +388,9 @@ public final class Restoring {
     }
 
     /**
-     * The group's tag while this node restores that cluster. It replaces every cluster that is known here.
+     * Returns the group's tag for the time in which this node restores the given cluster. The tag replaces every cluster that is known here.
      *
-     * @param replace whether the operator wants that although a cluster serves
+     * @param replace whether the operator wants the restore even if a cluster serves
      */
     public static ClusterTag tag(ClusterId restored, Observation observation, boolean replace) {
         Optional<ClusterTag> before = observation.tag();
@@ -395,7 +405,7 @@ public final class Restoring {
         return new ClusterTag(restored.toString(), replaced, true, Optional.of(restore));
     }
 
-    /** Whether the group's tag says that this node restores that cluster. */
+    /** Whether the group's tag says that this node restores the given cluster. */
     public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
                 .tag()
@@ -405,7 +415,7 @@ public final class Restoring {
                 .isPresent();
     }
 
-    /** The tag that lets the old cluster start again; empty unless this node restores that cluster. */
+    /** Returns the tag that lets the old cluster start again, or empty unless this node restores the cluster {@code restored}. */
     public static Optional<ClusterTag> withdrawn(ClusterId restored, ClusterId old, Observation observation) {
         return observation
                 .tag()
@@ -420,7 +430,7 @@ public final class Restoring {
                 && (here.database().corrupt() || here.database().noSpace());
     }
 
-    /** Whether this node's etcd serves that cluster with quorum. */
+    /** Whether this node's etcd serves the restored cluster with quorum. */
     public static boolean servesHere(ClusterId restored, Observation observation) {
         return observation.ownEtcd() instanceof PeerState.Serving here
                 && here.cluster().equals(restored)
@@ -430,7 +440,7 @@ public final class Restoring {
     /**
      * Whether the restored cluster may start.
      *
-     * @param instances those that prevent it
+     * @param instances the instances that prevent the start
      */
     public record Start(Kind kind, List<String> instances) {
         private static final int CONFIRMED = 10;
@@ -438,7 +448,7 @@ public final class Restoring {
         public enum Kind {
             /** No old data can start in the group any more. */
             ALLOWED,
-            /** The same, but AWS has listed fewer instances than the group should have. */
+            /** No listed instance can start old data, but AWS has listed fewer instances than the group should have. */
             ALLOWED_IF_CONFIRMED,
             /** Some instances may still start the old cluster. */
             MUST_WAIT,
@@ -452,14 +462,14 @@ public final class Restoring {
             OVERTAKEN
         }
 
-        /** Whether it may start after so many equal answers in a row, a second apart. One answer may lack instances. */
+        /** Whether the restored cluster may start after this many equal answers in a row, a second apart. A single answer of AWS may lack instances. */
         public boolean isAllowedAfter(int answers) {
             return kind == Kind.ALLOWED || (kind == Kind.ALLOWED_IF_CONFIRMED && answers >= CONFIRMED);
         }
 
         /**
-         * Whether it gives way to the other restore after so many equal answers in a row, or at its timeout. A node that confirms this
-         * restore writes it into the tag again. If each restore gave way at its first sight of the other, both could end.
+         * Whether this restore gives way to another one, after this many equal answers in a row or at its timeout. A node that confirms this restore
+         * writes it into the tag again. If each restore gave way as soon as it saw the other, both could end.
          */
         public boolean givesWayAfter(int answers, Duration waited, Duration timeout) {
             return kind == Kind.OVERTAKEN && (answers >= CONFIRMED || waited.compareTo(timeout) > 0);
@@ -501,7 +511,10 @@ public final class Restoring {
         return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
     }
 
-    /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the tag. */
+    /**
+     * Whether an instance runs another cluster although it has confirmed the restore. It may have formed one from an old
+     * answer of AWS, without the tag.
+     */
     private static boolean runsOther(ClusterId restored, Instance instance, Observation observation) {
         return observation
                 .etcdOn(instance)

@@ -88,7 +88,10 @@ public final class SecondCluster {
                                 file.fix())));
     }
 
-    /** Earlier rules decide about the data of a replaced cluster. */
+    /**
+     * Returns the check for this node's data, or empty if there is no data or the tag accounts for it. Earlier rules decide about the
+     * data of a replaced cluster.
+     */
     private static Optional<SecondCluster> of(Observation observation, Policy policy) {
         return observation
                 .dataDirectory()
@@ -111,7 +114,10 @@ public final class SecondCluster {
                                 configFile.map(file -> file.fix() + ". Then, ").orElse(""))));
     }
 
-    /** A cluster on most instances is never stopped: the tag may be outdated. */
+    /**
+     * Returns why this node's data would serve beside the group's cluster, or empty. A cluster on most instances is never stopped,
+     * because the tag may be outdated.
+     */
     private Optional<String> besideGroupsCluster() {
         if (isMostOfGroup(othersIn(own.cluster()) + 1)) {
             return Optional.empty();
@@ -122,7 +128,7 @@ public final class SecondCluster {
                         + ", which would accept writes beside the group's cluster " + peer.cluster());
     }
 
-    /** Without a tag, the evidence is enough to refuse a start, but not to stop an etcd. */
+    /** Whether a peer belongs to the group's cluster. Without a tag, the evidence is enough to refuse a start, but not to stop an etcd. */
     private boolean isOfGroup(PeerState.MemberWithData peer) {
         return observation
                 .tag()
@@ -134,7 +140,7 @@ public final class SecondCluster {
                                 .anyMatch(member -> member.started() && Self.isHere(member, observation)));
     }
 
-    /** An election must not let this data start. */
+    /** Whether a peer's cluster serves, or may only be electing a leader. An election must not let this node's data start. */
     private boolean mayServe(PeerState.MemberWithData peer) {
         int voters = (int) peer.members().stream().filter(Member::voter).count();
         return (peer instanceof PeerState.Serving serving
@@ -142,7 +148,7 @@ public final class SecondCluster {
                 || (!etcdRuns() && voters > 0 && othersIn(peer.cluster()) >= ClusterView.quorumOf(voters));
     }
 
-    /** In a new group, each node would form a cluster of its own. */
+    /** Returns a finding if etcd has formed a cluster alone, against the peers file. In a new group, each node would form a cluster of its own. */
     private Optional<String> formedAgainstDecision() {
         return configFile
                 .filter(file -> file.firstStart() && BootstrapId.isSoleFounder(own))
@@ -162,7 +168,7 @@ public final class SecondCluster {
                 : new Decision.Refuse(found.fix(), reason);
     }
 
-    /** With its own configuration, etcd may listen where no probe finds it. An etcd with other data does not count. */
+    /** Whether an etcd runs with this node's data. With its own configuration file, etcd may listen where no probe finds it. */
     private boolean etcdRuns() {
         return observation
                         .ownEtcd()

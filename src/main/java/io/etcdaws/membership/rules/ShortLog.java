@@ -28,7 +28,7 @@ final class ShortLog {
         return data.flaw().isPresent() && data.examination().shortLog();
     }
 
-    /** Replaces a decision that would start etcd too early by a wait. Any other stays. */
+    /** Replaces a decision that would start etcd too early by a wait. Any other decision is returned unchanged. */
     static Decision insteadOfStart(Decision decision, Observation observation, Policy policy) {
         DataDirectory data = observation.dataDirectory();
         boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
@@ -76,8 +76,8 @@ final class ShortLog {
     }
 
     /**
-     * Volumes are seldom from the same moment. A member can never catch up if the others elect a leader that lacks its committed entries.
-     * The smallest majority needs the vote of the longest log, so its leader has them.
+     * Tells the operator how to accept rolled-back volumes, which are seldom from the same moment. A member can never catch up if the others elect a
+     * leader that lacks its committed entries. The smallest majority needs the vote of the longest log, so its leader has those entries.
      */
     private static String howToAcceptRollback(Observation observation) {
         return MissingQuorum.isAlone(observation)

@@ -17,12 +17,15 @@ public record TagFailures(int inARow) {
         return blocksOtherRules(failed) ? new TagFailures(inARow + 1) : this;
     }
 
-    /** An error that may pass by itself is a refusal only if it keeps blocking other rules. */
+    /** Whether a failure counts as a refusal. An error that may pass by itself counts only if it keeps blocking other rules. */
     public boolean isRefusal(WriteTag failed, boolean mayPass) {
         return !mayPass || (blocksOtherRules(failed) && inARow >= ATTEMPTS);
     }
 
-    /** Completing a launch and starting etcd come after this rule. And a group may stay in use until its launch is completed. */
+    /**
+     * Whether this tag is written by the rule {@code tag-group}, which comes before completing a launch and starting etcd. A group may also stay in
+     * use until its launch is completed.
+     */
     private static boolean blocksOtherRules(WriteTag write) {
         return write.reason().rule() == Rule.TAG_GROUP;
     }

@@ -43,7 +43,7 @@ record Turn(Member own, ClusterView view, Observation observation, Periodic peri
         return view.leads(own) && observation.isExpected();
     }
 
-    /** Whether this node may do what has been due since then. */
+    /** Whether it is this node's turn for an action that has been due since the given time. */
     boolean hasCome(Optional<Instant> dueSince) {
         return leads() || (observation.isExpected() && takesOver(dueSince));
     }
@@ -58,7 +58,7 @@ record Turn(Member own, ClusterView view, Observation observation, Periodic peri
         return delay.isZero() || (dueSince.isPresent() && observation.hasPassed(delay, dueSince.get()));
     }
 
-    /** The nodes in their order, the leader first. */
+    /** Returns the members in the order in which their nodes get a turn, the leader first. */
     private List<Member> order() {
         return view.members().stream()
                 .filter(member -> view.leads(member) || view.healthy(member))

@@ -35,12 +35,12 @@ public final class UnknownFormat {
                 .map(Decision.class::cast);
     }
 
-    /** Why a command may neither change the tag nor replace this node's data; empty if both can be read. */
+    /** Returns why a command may neither change the tag nor replace this node's data, or empty if both the tag and the note can be read. */
     public static Optional<Refuse> in(Observation observation) {
         return ofNote(observation.dataDirectory()).or(() -> ofTag(observation.tag()));
     }
 
-    /** A member that returns to its serving cluster relies on nothing in the tag, and the quorum may need it soon. */
+    /** Whether this node returns to its serving cluster as a member. Such a member relies on nothing in the tag, and the quorum may need it soon. */
     private static boolean restartsAsMember(FoundClusters found, Observation observation) {
         return !observation.process().settled()
                 && !observation.dataDirectory().isEmpty()

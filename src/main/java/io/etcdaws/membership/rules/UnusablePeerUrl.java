@@ -39,7 +39,10 @@ record UnusablePeerUrl(Member voter, Instance instance, Address address) {
                         .map(address -> new UnusablePeerUrl(voter, instance, address)));
     }
 
-    /** A DNS name may lead anywhere. So may the address of a member that an operator has named, for example through NAT. */
+    /**
+     * Whether a host may lead to the voter's instance. A DNS name may lead anywhere. The address of a member that an operator has named may,
+     * too, for example through NAT.
+     */
     private static boolean mayLeadTo(Instance instance, Address host, Member voter) {
         boolean isOperators = host.isName() || InstanceId.fromName(voter.name()).isEmpty();
         return instance.isAt(host) || (isOperators && !host.isLocal());
@@ -52,8 +55,8 @@ record UnusablePeerUrl(Member voter, Instance instance, Address address) {
     }
 
     /**
-     * In a cluster of one or two, a wrong URL would cost the quorum, so only the host may differ. The only voter may also lose the scheme
-     * and port of a local URL, because no other member has ever used them.
+     * Whether the new URL is certain enough for a cluster of one or two, where a wrong URL would cost the quorum. Only the host may differ. The only
+     * voter may also lose the scheme and port of a local URL, because no other member has ever used them.
      */
     private boolean isSureOf(PeerUrl url, ClusterView view) {
         int voters = view.voters().size();
@@ -69,7 +72,7 @@ record UnusablePeerUrl(Member voter, Instance instance, Address address) {
                 + ", and its etcd answers at a new address, " + address;
     }
 
-    /** Only the settings of a member have the cluster's peer scheme and port. */
+    /** Returns the fix. It names the new URL only on a member, because only a member's settings have the cluster's peer scheme and port. */
     Fix fix(Policy policy) {
         return policy.role() == Policy.Role.MEMBER
                 ? Fix.of(

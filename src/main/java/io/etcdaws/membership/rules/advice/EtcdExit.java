@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Explains why etcd on this node exits, unless its data is known to be bad. */
 public final class EtcdExit {
-    /** A new member says this after it has asked all other members in vain. */
+    /** The error of a new member that has asked all other members without an answer. */
     private static final String NO_PEER_ANSWERS = "cannot fetch cluster info from peer urls";
 
     private EtcdExit() {}
@@ -79,7 +79,7 @@ public final class EtcdExit {
         return removed || damaged || seen.ownEtcd() instanceof PeerState.Serving;
     }
 
-    /** Only in a cluster with quorum must one of them answer. */
+    /** Returns the peer URLs of the other started members. The list is empty without quorum, because then none of them has to answer. */
     private static List<PeerUrl> peerUrlsOfOthers(Observation seen) {
         return seen.clusters().withQuorum().stream()
                 .flatMap(view -> view.members().stream())

@@ -66,13 +66,19 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                 fix.after("put this node's data back if you have moved it. Otherwise "));
     }
 
-    /** No node can see whether such a member was stopped with its data, or has lost its data and waits for a quorum. */
+    /**
+     * Whether etcd is stopped on all of these members. No node can see whether such a member still has its data, or has lost
+     * it and waits for a quorum.
+     */
     private boolean areStopped(List<Member> members) {
         return !members.isEmpty()
                 && members.stream().allMatch(it -> NodeFault.of(it, view, seen) == NodeFault.ETCD_STOPPED);
     }
 
-    /** A node that has its data starts etcd by itself, so the others have probably lost theirs together with this one. */
+    /**
+     * Advises a restore, unless the stopped members can start. A node that has its data starts etcd by itself, so the other nodes have probably lost
+     * their data together with this one.
+     */
     private Fix toRestoreUnlessStarted(List<Member> stopped, List<Member> lost) {
         return toRestoreBesideEmptyDisks(
                         Stream.concat(lost.stream(), stopped.stream()).toList())
@@ -112,7 +118,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                 .toList();
     }
 
-    /** The node with the data cannot see that this disk is empty, so it would refuse a plain restore. */
+    /** Advises a restore while this node's disk is empty. A node with data cannot see the empty disk, so it would refuse a plain restore. */
     private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
         return toRestoreWithout(
                 lost, lost.containsAll(view.voters()) ? OwnCommand.RESTORE_LATEST : OwnCommand.RESTORE_WHAT_IS_LEFT);
@@ -122,7 +128,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
         return toRestoreWithout(lost, OwnCommand.RESTORE_LATEST);
     }
 
-    /** A node that has data may have later changes than the newest snapshot. */
+    /** Advises a restore on a node that still has data, if there is one, because that node may have later changes than the newest snapshot. */
     private Fix toRestoreWithout(List<Member> lost, ShellCommand restore) {
         List<Member> left =
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
@@ -143,7 +149,7 @@ public record MissingQuorum(ClusterView view, Observation seen) {
                                 && peer.getValue() instanceof PeerState.MemberWithData);
     }
 
-    /** What a node with bad data advises. The words say where and how to restore, which is the last step. */
+    /** Returns the fix for a node with bad data. {@code restore} says where and how to restore, which is the last step. */
     public static Fix toReplaceBadData(Observation seen, String restore) {
         Fix last = Fix.of(restore, OwnCommand.RESTORE_LATEST);
         if (isAlone(seen)) {

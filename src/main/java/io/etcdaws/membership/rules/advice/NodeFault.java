@@ -30,17 +30,17 @@ public enum NodeFault {
     ETCD_HANGS,
     /** Nothing shows whether etcd runs on this node. */
     OWN_SILENCE,
-    /** etcd answers only at an IPv4 address of the instance, which {@code group.ip-family} does not choose. */
+    /** etcd answers only at an IPv4 address of the instance, and {@code group.ip-family} does not choose IPv4. */
     ONLY_AT_IPV4,
     ONLY_AT_IPV6,
     UNREACHABLE,
-    /** Only one of this node and that instance uses IPv6. */
+    /** The instance is unreachable, and either it or this node uses IPv6 while the other does not. */
     UNREACHABLE_IN_OTHER_FAMILY,
     REJECTS,
     CLIENT_PORT_UNREADABLE,
-    /** From outside, a member that is still reading its log looks the same. */
+    /** etcd runs, but does not reach the quorum that is running. From outside, a member that is still reading its log looks the same. */
     CUT_OFF,
-    /** Nothing is wrong with this node. */
+    /** Nothing is wrong with the node, but too few other members run. */
     TOO_FEW_OTHERS;
 
     public static final String LAST_RESORT =
@@ -54,7 +54,7 @@ public enum NodeFault {
         return of(instance, seen).fixFor(List.of(instance.id()));
     }
 
-    /** It has the step for each instance, because only one of the steps may help. */
+    /** Returns a fix with the step for each instance, because only one of the steps may help. */
     public static Fix toBringBack(List<Instance> instances, Observation seen) {
         Map<NodeFault, List<InstanceId>> faults = instances.stream()
                 .collect(Collectors.groupingBy(
@@ -78,7 +78,7 @@ public enum NodeFault {
         return seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault;
     }
 
-    /** A node knows its own data, and no firewall is between it and its own etcd. */
+    /** Refines this fault for the local node, which knows its own data, and has no firewall between it and its own etcd. */
     private NodeFault onThisNode(Observation seen) {
         if (seen.isOwnEtcdSilent()) {
             return seen.ownEtcdHangs() ? ETCD_HANGS : OWN_SILENCE;
@@ -92,7 +92,7 @@ public enum NodeFault {
         return EtcdExit.in(seen).isPresent() ? ETCD_EXITS : this;
     }
 
-    /** The names are those of the instances, or of their members. */
+    /** Returns the fix that brings these instances back. {@code names} are the names of the instances, or of their members. */
     Fix toBringBack(List<?> names, List<InstanceId> instances) {
         return fixFor(instances)
                 .after("bring back " + names.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ": ");

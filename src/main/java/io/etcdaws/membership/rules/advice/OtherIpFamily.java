@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class OtherIpFamily {
     private OtherIpFamily() {}
 
-    /** The address at which the etcd of an instance answers, if that is only one of the other family. */
+    /** Returns the address at which an instance's etcd answers, if it answers only in the other IP family. */
     public static Optional<Address> on(Instance instance, Observation seen) {
         if (!seen.etcdOn(instance).stream().allMatch(ClusterFinder::isUnresponsive)) {
             return Optional.empty();
@@ -31,7 +31,10 @@ public final class OtherIpFamily {
                 .findFirst();
     }
 
-    /** Why this node must not join at its address. An etcd that answers in both families shows that the members can use both. */
+    /**
+     * Returns a problem if the members use another IP family than this node would join with. An etcd that answers in both families shows that
+     * the members can use both.
+     */
     public static Optional<Problem> ofCluster(ClusterView view, Observation seen) {
         Address own = seen.self().address();
         List<Address> hosts = view.voters().stream()

@@ -16,7 +16,10 @@ import java.util.Optional;
 public final class RestoredClusterLoss {
     private RestoredClusterLoss() {}
 
-    /** A restored cluster begins with one member, on the restoring node. Another member can only join while it serves. */
+    /**
+     * Whether the restored cluster has served, and has lost its quorum since. It begins with one member, on the restoring node, and another member
+     * can only join while it serves.
+     */
     public static boolean hasLostQuorum(ClusterId restored, Observation seen) {
         boolean listsOthers = seen.peers(PeerState.MemberWithData.class)
                 .anyMatch(it -> it.cluster().equals(restored) && it.members().size() > 1);
@@ -32,7 +35,7 @@ public final class RestoredClusterLoss {
                         .isPresent();
     }
 
-    /** The group's tag without its restore; empty unless the cluster of that restore has lost its quorum. */
+    /** Returns the group's tag without its restore, or empty unless the cluster of that restore has lost its quorum. */
     public static Optional<ClusterTag> completedTag(Observation seen) {
         return seen.tag()
                 .filter(tag -> tag.restore().isPresent() && tag.hasId())

@@ -30,7 +30,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                 .map(restore -> new UnfinishedRestore(restore, seen));
     }
 
-    /** Takes the place of the advice to repeat a command, if it may be a restore that nobody has typed. */
+    /** Returns the advice that replaces "repeat the command" if the tagged restore may have begun without an operator, or else empty. */
     public static Optional<Fix> adviceIfUnattended(Observation seen) {
         return seen.tag()
                 .flatMap(ClusterTag::restore)
@@ -39,12 +39,12 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                 .map(any -> Fix.of("see how that restore goes on", OwnCommand.STATUS));
     }
 
-    /** Whether its instance is gone, so that it can never finish. */
+    /** Whether the restoring instance is gone, so that the restore can never finish. */
     public boolean isAbandoned() {
         return !seen.group().mayReturn(restore.on());
     }
 
-    /** Such as "it is running on i-0123, or was interrupted". */
+    /** Describes the state of the restore, such as "it is running on i-0123, or was interrupted". */
     public String state() {
         if (isAbandoned()) {
             return "its instance " + restore.on() + " is gone";
@@ -81,7 +81,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
         return seen.tag().flatMap(ClusterTag::recovery).isPresent();
     }
 
-    /** Nobody types the restore with which a group begins. It replaces no cluster, and its data is from elsewhere. */
+    /** Whether this may be the restore with which a group begins. Nobody types that restore, it replaces no cluster, and its data is from elsewhere. */
     private boolean mayBeBootstrap() {
         return restore.wanted().isEmpty()
                 && !restore.replace()

@@ -21,7 +21,7 @@ public record UnreadableMembers(List<String> evidence) {
                     + " etcd.client-port, etcd.client-scheme, etcd.tls.* and etcd.username. If etcd runs with"
                     + " --listen-client-http-urls, set etcd.client-http-port to that port";
 
-    /** Empty if there is none. */
+    /** Returns the members that run but cannot be read, or empty if there are none. */
     public static Optional<UnreadableMembers> in(Observation observation) {
         List<String> evidence = observation.peers().entrySet().stream()
                 .filter(peer -> peer.getValue().runsUnreadably())
@@ -31,7 +31,7 @@ public record UnreadableMembers(List<String> evidence) {
         return evidence.isEmpty() ? Optional.empty() : Optional.of(new UnreadableMembers(evidence));
     }
 
-    /** Whether they alone can be the quorum of that many voters. */
+    /** Whether these members alone can be a quorum of this many voters. */
     public boolean mayBeQuorumOf(int voters) {
         return evidence.size() >= ClusterView.quorumOf(voters);
     }

@@ -39,7 +39,10 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
             return point.equals(other.point) && content.equals(other.content);
         }
 
-        /** Another version of etcd may compute another hash of the same data. */
+        /**
+         * Whether two readings prove a difference. They must be of the same etcd version, because another version may compute
+         * another hash of the same data.
+         */
         boolean contradicts(Reading other) {
             return point.equals(other.point) && !content.equals(other.content) && version.equals(other.version);
         }
@@ -61,7 +64,7 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
         return ofMajority().stream().map(Reading::member).toList();
     }
 
-    /** The majority, and the learners that agree with it. */
+    /** Returns the voters of the majority, and the learners that agree with them. */
     List<Member> agreeing() {
         List<Reading> majority = ofMajority();
         return readings.stream()
@@ -107,12 +110,12 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
         return !readings.isEmpty() && agreeing().size() == readings.size();
     }
 
-    /** Whether all were read at the same point. A compaction between two readings prevents that. */
+    /** Whether all members were read at the same point. A compaction between two readings prevents that. */
     public boolean isAtOnePoint() {
         return readings.stream().map(Reading::point).distinct().count() <= 1;
     }
 
-    /** The same without the reading of a member. */
+    /** Returns this comparison without the reading of a member, which then counts as unread. */
     public Comparison without(Member member, String why) {
         Map<Member, String> more = new HashMap<>(unread);
         more.put(member, why);
@@ -122,14 +125,14 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
                 more);
     }
 
-    /** The same with a member that is known to differ from all that were read. */
+    /** Returns this comparison with one more member, which is known to differ from all that were read. */
     Comparison withOutlier(Member member, EtcdVersion version, String content) {
         Stream<Reading> outlier =
                 readings.stream().limit(1).map(it -> new Reading(member, version, it.point(), content, it.compacted()));
         return new Comparison(voters, Stream.concat(readings.stream(), outlier).toList(), unread);
     }
 
-    /** One line for each voter that was asked. */
+    /** Returns one line of evidence for each member that was asked. */
     public List<String> evidence() {
         return Stream.concat(
                         readings.stream().map(Reading::toString),
@@ -138,7 +141,7 @@ public record Comparison(List<Member> voters, List<Reading> readings, Map<Member
                 .toList();
     }
 
-    /** The difference, if there is one. */
+    /** Returns the condition that reports a difference, or empty if there is no difference. */
     public Optional<Condition> condition() {
         if (!disputing().isEmpty()) {
             return Optional.of(

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides when a node compares its member's data. A member applies no writes while it computes a hash, and that time grows with its
- * database. So does the interval.
+ * Decides when a node compares its member's data. A member applies no writes while it computes a hash, and that time grows with its database. The
+ * interval therefore grows with the database, too.
  *
  * @param round the interval of the rounds
  * @param perGigabyte the interval for a database of 1 GB
@@ -55,7 +55,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
                 .toList();
     }
 
-    /** Whether there is anything to compare. */
+    /** Whether at least two voters serve, so that there is something to compare. */
     public static boolean hasPair(ClusterView view) {
         return serving(view).size() > 1;
     }
@@ -66,7 +66,10 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
                 .toList();
     }
 
-    /** Damage on a disk shows when etcd starts again. So the next comparison is due as soon as this node's member is back. */
+    /**
+     * Returns the schedule for a member that is down. Damage on a disk shows when etcd starts again, so a comparison is due as
+     * soon as the member is back.
+     */
     public ComparisonSchedule whileAway() {
         return of(round, perGigabyte);
     }
@@ -82,7 +85,10 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
         return !seen.now().isBefore(last.plus(pause));
     }
 
-    /** While etcd refuses all requests, a comparison costs its clients nothing. */
+    /**
+     * Returns the time between two comparisons. It is shortest during the alarm CORRUPT: etcd then refuses all requests, so a comparison
+     * costs its clients nothing.
+     */
     private Duration interval(ClusterView view, boolean alarm) {
         long megabytes = view.voters().stream()
                 .mapToLong(voter -> view.databaseOf(voter).inUse() / 1_000_000)
@@ -93,7 +99,10 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
         return alarm || bySize.compareTo(shortest) < 0 ? shortest : bySize;
     }
 
-    /** A voter that misses some rounds stays known, so that one that comes and goes causes no more comparisons. */
+    /**
+     * Returns the schedule after a comparison has begun. A voter that misses some rounds stays known, so that an unstable voter causes
+     * no additional comparisons.
+     */
     public ComparisonSchedule started(Observation seen, ClusterView view) {
         Set<MemberId> known = new HashSet<>(served);
         known.retainAll(Findings.ids(view.voters()));

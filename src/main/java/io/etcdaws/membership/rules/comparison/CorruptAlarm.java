@@ -13,12 +13,12 @@ import java.util.Set;
 /**
  * Decides when etcd's alarm CORRUPT ends (rule {@code end-corrupt-alarm}). etcd never ends it by itself, not even after the member has gone.
  *
- * @param voters all that this node has seen while the alarm was raised
+ * @param voters all voters that this node has seen while the alarm was raised
  */
 public record CorruptAlarm(Set<MemberId> voters) {
     public static final CorruptAlarm NONE = new CorruptAlarm(Set.of());
 
-    /** What etcd names if it cannot tell which member differs. */
+    /** The member id that etcd's alarm names if etcd cannot tell which member differs. */
     private static final MemberId NOBODY = new MemberId(0);
 
     public CorruptAlarm {

@@ -35,20 +35,23 @@ public record Findings(
         witnesses = Set.copyOf(witnesses);
     }
 
-    /** The findings about this member. They begin again if it is another one than before, or if it is alone. */
+    /** Returns the findings about this member. They start from scratch if the member is another one than before, or is the only voter. */
     public Findings about(Identity own, List<Member> voters) {
         return agreement.of().filter(own::equals).isPresent() && voters.size() > 1
                 ? this
                 : beginningWith(new Witnesses(own, started(voters)));
     }
 
-    /** The findings of a new process. Without the witnesses of the last one, it would trust members that have copied wrong data. */
+    /**
+     * Returns the first findings of a new process. Without the {@link Witnesses} of the last process, it would trust members
+     * that have copied wrong data.
+     */
     public static Findings beginningWith(Witnesses known) {
         Agreement unknown = new Agreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
         return new Findings(unknown, known.voters(), 0, 0, Optional.empty());
     }
 
-    /** What must outlive the process. */
+    /** Returns the part of the findings that must be stored for the next process. */
     public Optional<Witnesses> lasting() {
         return agreement.of().map(own -> new Witnesses(own, witnesses));
     }
@@ -58,7 +61,7 @@ public record Findings(
         return differences > 0 && (differences < TIMES_FOR_PROOF || (outvoted > 0 && outvoted < TIMES_FOR_PROOF));
     }
 
-    /** The findings after a comparison that began at this time. One that decides nothing keeps the verdict. */
+    /** Returns the findings after a comparison that began at this time. A comparison that decides nothing keeps the verdict. */
     public Findings after(Comparison comparison, Instant began) {
         int seen = comparison.showsDifference() ? differences + 1 : 0;
         Optional<Condition> found = comparison.condition().filter(it -> seen >= TIMES_FOR_PROOF);
@@ -77,7 +80,7 @@ public record Findings(
         return new Findings(verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
     }
 
-    /** For the audit log, if these findings are the first that prove a difference. */
+    /** Returns an entry for the audit log if these findings are the first that prove a difference. */
     public Optional<Intervention> newProof(Findings before, ClusterView view) {
         String why = "its data differed from that of a majority in " + TIMES_FOR_PROOF + " comparisons in a row";
         return agreement
@@ -92,7 +95,7 @@ public record Findings(
                         new Reason(Rule.COMPARE_DATA, why, agreement.evidence())));
     }
 
-    /** Whether the majority is one also without the members that have joined since the last verdict. */
+    /** Whether the majority is still a majority without the members that have joined since the last verdict. */
     private boolean isIndependent(Comparison comparison) {
         long known = comparison.majority().stream()
                 .filter(member -> witnesses.contains(member.id()))
@@ -113,7 +116,7 @@ public record Findings(
         return agreement.of().filter(own -> ids(members).contains(own.member())).isPresent();
     }
 
-    /** A founder that has not started yet will copy the leader's data, like a new member. */
+    /** Returns the ids of the voters that have started. A founding member that has not started yet will copy the leader's data, like a new member. */
     private static Set<MemberId> started(List<Member> voters) {
         return ids(voters.stream().filter(Member::started).toList());
     }

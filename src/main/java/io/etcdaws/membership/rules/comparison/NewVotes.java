@@ -20,7 +20,7 @@ public final class NewVotes {
 
     private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
 
-    /** A member delays its clients while it computes a hash. */
+    /** The pause after a comparison grows by this multiple of its duration, because a member delays its clients while it computes a hash. */
     private static final int PAUSE_PER_EFFORT = 20;
 
     private NewVotes() {}
@@ -41,7 +41,7 @@ public final class NewVotes {
         return hasHashes ? new Decision.CompareFirst(vote, true) : vote;
     }
 
-    /** Nobody can dispute the data of a single voter. */
+    /** Whether a change gives a vote, and no recent comparison covers it. A single voter needs no comparison, because nobody can dispute its data. */
     private static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
         VoteCheck last = seen.process().voteCheck();
         return change.givesVote()
@@ -58,7 +58,7 @@ public final class NewVotes {
                 < ClusterView.quorumOf(view.voters().size());
     }
 
-    /** The cluster, if it is time to see whether its dispute has ended. */
+    /** Returns the cluster if it is time to check whether its dispute has ended, or else empty. */
     public static Optional<ClusterView> toCompareAgain(Observation seen) {
         VoteCheck last = seen.process().voteCheck();
         return last.disputed().isEmpty() || seen.now().isBefore(last.repeatAt())
@@ -72,7 +72,10 @@ public final class NewVotes {
                         && comparison.unread().keySet().stream().allMatch(Member::voter));
     }
 
-    /** Without hashes, no dispute begins and none ends. A learner without a hash is taken for a copy of disputed data. */
+    /**
+     * Returns which members are disputed after a comparison, and when to compare again. Without hashes, no dispute begins and none ends. A learner
+     * without a hash counts as a copy of disputed data.
+     */
     public static VoteCheck after(Comparison comparison, ClusterView view, Observation began, Instant ended) {
         Set<MemberId> disputed = new HashSet<>(began.process().voteCheck().disputedIn(view));
         if (comparison.showsDifference()) {

@@ -21,8 +21,8 @@ public record RevisionDrift(Member member, List<Member> others, String finding) 
     /**
      * Two samples of a member in a row, and two more after a pause.
      *
-     * @param early the revision of the first, and the index of the second. The member had that revision before it was past the next index
-     * @param late the index of the third, and the revision of the fourth. The member had at most that revision at that index
+     * @param early the revision of the first sample, and the index of the second. The member had that revision before it was past the next index
+     * @param late the index of the third sample, and the revision of the fourth. The member had at most that revision at that index
      */
     public record Bounds(Member member, Sample early, Sample late) {
 
@@ -33,7 +33,7 @@ public record RevisionDrift(Member member, List<Member> others, String finding) 
         }
     }
 
-    /** Whether a closer look is worth its time. An entry of the log makes one revision at most. */
+    /** Whether the samples suggest a drift, so that more samples are worth their time. An entry of the log makes one revision at most. */
     public static boolean isPossible(Collection<Sample> samples) {
         return samples.stream()
                 .anyMatch(one -> samples.stream()
@@ -41,7 +41,7 @@ public record RevisionDrift(Member member, List<Member> others, String finding) 
                                 other -> one.revision() - other.revision() > Math.max(0, one.index() - other.index())));
     }
 
-    /** The member that contradicts the most others. */
+    /** Finds the member whose revision contradicts the most other members, or returns empty if none does. */
     public static Optional<RevisionDrift> find(List<Bounds> all) {
         return all.stream()
                 .map(one -> new RevisionDrift(
@@ -56,7 +56,7 @@ public record RevisionDrift(Member member, List<Member> others, String finding) 
                 .max(Comparator.comparingInt(it -> it.others().size()));
     }
 
-    /** Adds it to a comparison of the others. They only outvote it if they agree with each other. */
+    /** Adds the drifting member to a comparison of the other members. They only outvote it if they agree with each other. */
     public Comparison addTo(Comparison ofOthers, EtcdVersion version) {
         return ofOthers.withOutlier(member, version, finding);
     }

@@ -81,9 +81,9 @@ public sealed interface Decision {
 
     /** What ends a wait. */
     enum Until {
-        /** Time: the same must be seen for a while. */
+        /** The wait ends with time: the same state must be seen for a while. */
         TIME_PASSES,
-        /** Others: AWS, other nodes or other members continue their work. */
+        /** The wait ends when AWS, other nodes or other members continue their work. */
         OTHERS_ACT,
         /** An operator may have to act. Continuing would risk data or quorum. */
         SAFE
@@ -301,7 +301,7 @@ public sealed interface Decision {
 
     /** Nothing can be done until {@code waitingFor} has happened; observe again. */
     record Wait(String waitingFor, Until until, Fix fix, Reason reason) implements Decision {
-        /** For a fix that has no command. */
+        /** Returns a wait that an operator may have to end, with a fix that has no command. */
         public static Wait untilSafe(String waitingFor, String fix, Reason reason) {
             return untilSafe(waitingFor, Fix.of(fix), reason);
         }
@@ -314,7 +314,7 @@ public sealed interface Decision {
             return new Wait(waitingFor, Until.OTHERS_ACT, Fix.NONE, reason);
         }
 
-        /** With what an operator can do if the others never act. */
+        /** Returns a wait for others, with a fix that an operator can use if they never act. */
         public static Wait forOthers(String waitingFor, Fix fix, Reason reason) {
             return new Wait(waitingFor, Until.OTHERS_ACT, fix, reason);
         }
@@ -341,7 +341,7 @@ public sealed interface Decision {
 
     /** To continue would risk data or quorum, and waiting does not help. */
     record Refuse(Fix fix, Reason reason) implements Decision {
-        /** For a fix that has no command. */
+        /** Creates a refusal with a fix that has no command. */
         public Refuse(String fix, Reason reason) {
             this(Fix.of(fix), reason);
         }

@@ -14,15 +14,15 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.Notice;
 import java.util.Optional;
 
-/** Whether the group allows this node to become a member. */
+/** Decides whether the group allows this node to become a member. */
 public final class GroupAdmission {
-    /** After a scale-in, no replacement comes. */
+    /** The fix for an instance that is leaving. It promises no replacement, because none comes after a scale-in. */
     public static final Fix FIX_IF_LEAVING = Fix.of(
             "nothing on this instance. If the group needs a replacement, AWS launches it, and it joins by itself");
 
     private GroupAdmission() {}
 
-    /** Empty if it does. */
+    /** Returns a wait or a refusal if the group does not allow this node to become a member, or empty if it does. */
     public static Optional<Decision> ofSelf(Observation observation, Rule rule) {
         InstanceId id = observation.self().id();
         Optional<Instance> self = observation.group().find(id);

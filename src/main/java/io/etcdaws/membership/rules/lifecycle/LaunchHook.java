@@ -16,8 +16,8 @@ import io.etcdaws.model.aws.Transition;
 import java.util.Optional;
 
 /**
- * When the launch hook of this instance is extended: while the node waits for a restore, or runs one. A replacement would have to wait,
- * too. If a cluster may serve, the hook expires, so that the group replaces a node that fails to join.
+ * Decides when the launch hook of this instance is extended: while the node waits for a restore, or runs one. A replacement would have to wait, too.
+ * If a cluster may serve, the hook expires, so that the group replaces a node that fails to join.
  *
  * <p>Limit: the hook also expires if the node gets no answers from AWS for a whole timeout. A new node that finds both etcd ports
  * closed on all members takes the cluster for lost. If the cause is a wrong port in its settings, the group replaces that node only
@@ -28,7 +28,7 @@ public final class LaunchHook {
 
     private LaunchHook() {}
 
-    /** Why the hook is extended; empty if it is not. */
+    /** Returns why the launch hook is extended, or empty if it is not. */
     public static Optional<String> whyExtended(Observation seen, Policy policy) {
         if (!isWorthHolding(seen.group(), seen.self().id())) {
             return Optional.empty();
@@ -46,7 +46,10 @@ public final class LaunchHook {
         return policy.restoreFrom().filter(any -> seen.tag().isEmpty()).map(any -> "the group needs its first restore");
     }
 
-    /** The same without an observation. A restore holds the local lock, so its own node makes no observations. */
+    /**
+     * Returns why the launch hook is extended, judging only by the group, or empty if it is not. A restore holds the local lock, so its own
+     * node makes no observations.
+     */
     public static Optional<String> whyExtended(Group group, InstanceId self) {
         return group.clusterTag()
                 .flatMap(ClusterTag::restore)
@@ -54,7 +57,10 @@ public final class LaunchHook {
                 .map(any -> RESTORING);
     }
 
-    /** A group that is shut down or deleted may wait for the hook before it terminates the instance. */
+    /**
+     * Whether the launch hook holds this instance, and the group still needs instances. A group that is shut down or deleted may wait for the hook
+     * before it terminates the instance.
+     */
     private static boolean isWorthHolding(Group group, InstanceId self) {
         return group.desiredCapacity() > 0 && holds(group, self);
     }

@@ -55,7 +55,7 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
                 .map(needed -> hold("the other members: " + needed, TO_FIND_THE_CAUSE));
     }
 
-    /** Without them, the others may no longer be a quorum. */
+    /** Waits while the instance of a voter is leaving. Without that voter, the others may no longer be a quorum. */
     private Optional<Decision> waitForLeavingMembers() {
         return view.voters().stream()
                 .filter(voter -> observation
@@ -66,7 +66,7 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
                 .map(voter -> hold(voter + " to leave the cluster", TO_FIND_THE_CAUSE));
     }
 
-    /** Another instance that is released, and reboots at any moment. No member leaves meanwhile if it can wait. */
+    /** Returns another instance that may reboot with a new root volume at any moment. No member leaves meanwhile if it can wait. */
     public static Optional<Instance> rebooting(Observation observation) {
         return observation
                 .otherInstances()
@@ -76,7 +76,10 @@ public record RootVolume(Member own, ClusterView view, Observation observation, 
                 .findFirst();
     }
 
-    /** Of those that wait, the lowest id goes first. After a while, the group's answer shows one that has gone just before. */
+    /**
+     * Waits for this instance's turn: of the waiting instances, the lowest id goes first. It always waits a while, until the group's answer shows an
+     * instance that has gone just before.
+     */
     private Optional<Decision> waitForTurn() {
         Fix fix = Fix.of("wait; the instances go one at a time");
         if (observation.lifecycleSeenFor().compareTo(policy.confirmAfter()) < 0) {

@@ -15,22 +15,22 @@ import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Transition;
 import java.util.Optional;
 
-/** When the terminate hook of this instance is extended. */
+/** Decides when the terminate hook of this instance is extended. */
 public final class TerminateHook {
     private TerminateHook() {}
 
     /**
      * What the process knows between two rounds.
      *
-     * @param group as it was seen last
+     * @param group the group as it was seen last
      * @param last the last decision, which may be older than the notice
      */
     public record Known(
             Optional<Notice> notice, Group group, Hooks hooks, LastSnapshot snapshot, Optional<Decision> last) {}
 
     /**
-     * Whether the hook is extended between rounds. It is until a round releases the instance, so that a full disk or another failure
-     * cannot cost its data.
+     * Whether the terminate hook is extended between rounds. It is extended until a round releases the instance, so that a full disk or another
+     * failure cannot cost the data.
      */
     public static boolean isExtended(Known known) {
         boolean leaves = known.notice().filter(Notice::isCertain).isPresent() || RootVolume.isHeld(known.hooks());
@@ -42,7 +42,10 @@ public final class TerminateHook {
                 && known.last().filter(last -> releases(last, known.hooks())).isEmpty();
     }
 
-    /** A restore on another node may be waiting for the termination of this instance. One that only gets a new root volume joins the restored cluster. */
+    /**
+     * Whether a decision releases this instance. A restore on another node may be waiting for this instance to terminate. An instance that only gets
+     * a new root volume is not released, and joins the restored cluster.
+     */
     private static boolean releases(Decision decided, Hooks hooks) {
         Rule rule = decided.reason().rule();
         return decided instanceof CompleteLifecycle complete
