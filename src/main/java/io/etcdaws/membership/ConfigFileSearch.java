@@ -80,7 +80,7 @@ final class ConfigFileSearch {
         }
         Optional<Path> file =
                 given.get().stream().filter(it -> !isPeersFile(it)).findFirst();
-        runsWithoutFile = Optional.of(own).filter(it -> file.isEmpty());
+        runsWithoutFile = file.isEmpty() ? Optional.of(own) : Optional.empty();
         lineForNote = file.map(it -> prefix + it + "\n");
         return file.map(it -> new EtcdConfigFile(it.toString(), Source.PROCESS, first));
     }
@@ -95,7 +95,7 @@ final class ConfigFileSearch {
                 || INITIAL_CLUSTER
                         .matcher(LimitedFile.readText(file.get(), LimitedFile.MIB))
                         .find();
-        return file.filter(it -> !unitHasNoFile).map(it -> new EtcdConfigFile(it.toString(), Source.UNIT, false));
+        return unitHasNoFile ? Optional.empty() : file.map(it -> new EtcdConfigFile(it.toString(), Source.UNIT, false));
     }
 
     static Optional<Path> namedIn(String unit) {

@@ -256,7 +256,9 @@ final class Enactor {
     /** Warns if the peers file has another peer URL than the settings give, and returns whether it has. Periodic mode only warns at its start. */
     private boolean warnOfOtherPeerUrl(FileTask task, InitialCluster file) {
         Optional<String> warning = OwnData.describeOtherPeerUrl(file, ports.policy());
-        warning.filter(text -> !task.settled()).ifPresent(log::warn);
+        if (warning.isPresent() && !task.settled()) {
+            log.warn(warning.get());
+        }
         return warning.isPresent();
     }
 

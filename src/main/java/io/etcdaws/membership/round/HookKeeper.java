@@ -271,17 +271,18 @@ final class HookKeeper extends AbstractBehavior<HookKeeper.Command> {
     }
 
     private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
-        group.filter(it -> TerminateHook.isExtended(
-                        new TerminateHook.Known(notices.notice(), it, hooks, lastSnapshot, decision)))
-                .filter(it -> isUnextendedFor(OVERDUE))
-                .ifPresent(it -> actions.hold(due.self(), it.name(), Transition.TERMINATING)
-                        .whenComplete((done, failure) -> {
-                            if (failure != null) {
-                                log.warn(
-                                        "cannot delay the termination of this instance: {}",
-                                        AwsFailure.unwrap(failure).getMessage());
-                            }
-                        }));
+        Optional<Group> extended = group.filter(it ->
+                TerminateHook.isExtended(new TerminateHook.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
+        if (extended.isPresent() && isUnextendedFor(OVERDUE)) {
+            actions.hold(due.self(), extended.get().name(), Transition.TERMINATING)
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            log.warn(
+                                    "cannot delay the termination of this instance: {}",
+                                    AwsFailure.unwrap(failure).getMessage());
+                        }
+                    });
+        }
         return this;
     }
 

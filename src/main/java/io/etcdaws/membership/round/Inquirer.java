@@ -185,7 +185,7 @@ public final class Inquirer {
         }
         Instant now = ports.now();
         Optional<Instant> since =
-                Optional.of(inquiry.unlistedSince().orElse(now)).filter(any -> why.isUnlisted());
+                why.isUnlisted() ? Optional.of(inquiry.unlistedSince().orElse(now)) : Optional.empty();
         Policy policy = ports.policy();
         AwsOutage.Next next = new AwsOutage(inquiry.notices().notice(), false, since, false).next(now, policy);
         if (next != AwsOutage.Next.ASK_AGAIN) {

@@ -311,7 +311,7 @@ public final class Reconciler {
     private Behavior<Command> onAwsFailed(ReconcilerState before, Basis basis, AwsFailure failure) {
         Instant now = ports.now();
         ReconcilerState known = failure.isUnlisted() ? before.unlistedAt(now) : before;
-        Optional<Instant> unlistedSince = known.unlistedSince().filter(any -> failure.isUnlisted());
+        Optional<Instant> unlistedSince = failure.isUnlisted() ? known.unlistedSince() : Optional.empty();
         var outage = new AwsOutage(known.notice(), known.last().isPresent(), unlistedSince, ports.isPeriodic());
         AwsOutage.Next next = outage.next(now, ports.policy());
         next.explain(ports.policy()).ifPresent(why -> narrator.logObstacle(failure.getMessage() + why, now));
@@ -450,7 +450,7 @@ public final class Reconciler {
     }
 
     private Behavior<Command> onTimedOut(ReconcilerState known, RunResult timeout) {
-        Optional<Decision> planned = known.last().map(Decided::decision).filter(any -> ports.isPlan());
+        Optional<Decision> planned = ports.isPlan() ? known.last().map(Decided::decision) : Optional.empty();
         return end(known, planned.map(RunResult::planned).orElse(timeout));
     }
 

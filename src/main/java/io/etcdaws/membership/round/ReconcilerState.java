@@ -76,9 +76,11 @@ record ReconcilerState(
 
     /** Which peers a new round may ask only for their status. */
     Recheck recheck() {
-        return last.filter(any -> round.followsConverged() && notice().isEmpty())
-                .map(it -> Recheck.after(it.round(), it.seen(), it.decision()))
-                .orElse(Recheck.NONE);
+        if (last.isEmpty() || !round.followsConverged() || notice().isPresent()) {
+            return Recheck.NONE;
+        }
+        Decided decided = last.get();
+        return Recheck.after(decided.round(), decided.seen(), decided.decision());
     }
 
     /**

@@ -88,8 +88,8 @@ public final class Conditions {
                 ? Fix.of("renew it, as root on this node", OwnCommand.RENEW_CERTIFICATES)
                         .then("if the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md")
                 : Fix.of("replace that file, which etcd-aws does not renew");
-        return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix))
-                .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
+        Condition condition = new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix);
+        return expiry.isBefore(now.plus(TIME_TO_RENEW)) ? Optional.of(condition) : Optional.empty();
     }
 
     private void checkAsMember(Policy policy) {
@@ -348,14 +348,13 @@ public final class Conditions {
 
     private void checkTagRefused() {
         boolean tagged = group.clusterTag().filter(tag -> !tag.forming()).isPresent();
-        observation
-                .process()
-                .tagRefusal()
-                .filter(refusal -> !tagged || observation.tagRefusal().isPresent())
-                .ifPresent(refusal -> add(
-                        Kind.TAG_REFUSED,
-                        "AWS refuses to tag group " + group.name() + " with its cluster: " + refusal.why(),
-                        "correct this, or set the group's tag (group.cluster-tag) yourself"));
+        var refusal = observation.process().tagRefusal();
+        if (refusal.isPresent() && (!tagged || observation.tagRefusal().isPresent())) {
+            add(
+                    Kind.TAG_REFUSED,
+                    "AWS refuses to tag group " + group.name() + " with its cluster: " + refusal.get().why(),
+                    "correct this, or set the group's tag (group.cluster-tag) yourself");
+        }
     }
 
     private void add(Kind kind, String message, String fix) {

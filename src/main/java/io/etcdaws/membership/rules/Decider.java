@@ -91,8 +91,9 @@ public final class Decider {
                 observation.dataDirectory().holdsData() ? startWithoutOwnQuorum() : startWithUnseenData();
             case JOIN_CLUSTER ->
                 found.withQuorum()
-                        .filter(view -> listed.isEmpty())
-                        .map(view -> Joining.decide(view, observation, policy));
+                        .flatMap(view -> listed.isEmpty()
+                                ? Optional.of(Joining.decide(view, observation, policy))
+                                : Optional.empty());
             case START_AS_ADDED_MEMBER ->
                 listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
             case REPLACE_LOST_DISK ->

@@ -206,8 +206,10 @@ public record Forming(Observation observation, Policy policy) {
      * has given up another one.
      */
     private Optional<Decision> waitForFirstRestore() {
+        if (policy.restoreFrom().isEmpty() || predecessor().isPresent() || overruledCluster().isPresent()) {
+            return Optional.empty();
+        }
         return policy.restoreFrom()
-                .filter(any -> predecessor().isEmpty() && overruledCluster().isEmpty())
                 .map(source -> Wait.untilSafe(
                         "the group's first restore",
                         Fix.of("unless setup is still running, run on each node", OwnCommand.BOOTSTRAP),

@@ -11,6 +11,7 @@ import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.FoundClusters;
@@ -114,8 +115,11 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
     /** Waits if the tag names another cluster and the group is incomplete, because the answer of AWS may lack the instances of the tagged cluster. */
     private Optional<Decision> waitForTaggedCluster() {
         Group group = observation.group();
-        return group.clusterTag()
-                .filter(tag -> group.expected().size() < group.desiredInstances())
+        Optional<ClusterTag> tagged = group.clusterTag();
+        if (tagged.isEmpty() || group.expected().size() >= group.desiredInstances()) {
+            return Optional.empty();
+        }
+        return tagged
                 .filter(tag -> !tag.forming() && !tag.names(view.id()))
                 .filter(tag -> !policy.givesUp(tag.cluster()))
                 .map(tag -> Wait.untilSafe(
@@ -179,11 +183,12 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
     /** Waits if no voter has a usable peer URL, because a new etcd exits unless it reaches a member at its peer URL. */
     private Optional<Decision> waitForUsablePeerUrl() {
         List<UnusablePeerUrl> unusable = UnusablePeerUrl.in(view, observation);
-        return unusable.stream()
-                .filter(any -> unusable.size() == view.voters().size())
-                .findFirst()
-                .map(it ->
-                        Wait.forOthers("a correct peer URL of " + it.voter(), it.fix(policy), reason(it.describe())));
+        if (unusable.isEmpty() || unusable.size() != view.voters().size()) {
+            return Optional.empty();
+        }
+        UnusablePeerUrl first = unusable.get(0);
+        return Optional.of(
+                Wait.forOthers("a correct peer URL of " + first.voter(), first.fix(policy), reason(first.describe())));
     }
 
     private Decision add() {

@@ -97,12 +97,12 @@ public final class Leaving {
      * again.
      */
     static Optional<Decision> waitIfSpare(ClusterView view, Observation observation) {
-        return observation
-                .process()
-                .notice()
-                .filter(notice -> isSpare(Optional.empty(), view, observation))
-                .map(notice -> Wait.forOthers(
-                        "EC2 to terminate this instance", ruleFor(notice).because(SPARE, notice.evidence())));
+        Optional<Notice> notice = observation.process().notice();
+        if (notice.isEmpty() || !isSpare(Optional.empty(), view, observation)) {
+            return Optional.empty();
+        }
+        return notice.map(
+                it -> Wait.forOthers("EC2 to terminate this instance", ruleFor(it).because(SPARE, it.evidence())));
     }
 
     private static Optional<Leaving> ifNoticed(Observation observation, Policy policy) {
@@ -127,9 +127,8 @@ public final class Leaving {
         if (found.withQuorum().isPresent()) {
             ClusterView view = found.withQuorum().get();
             // A node with a copy must not remove the member that serves with the original.
-            Optional<Member> own = Self.in(view, observation)
-                    .filter(member -> OwnData.servesElsewhere(observation).isEmpty());
-            if (own.isPresent()) {
+            Optional<Member> own = Self.in(view, observation);
+            if (own.isPresent() && OwnData.servesElsewhere(observation).isEmpty()) {
                 return leave(own.get(), view);
             }
             if (!data.mayBeNeededBeside(view)) {
@@ -205,10 +204,7 @@ public final class Leaving {
     }
 
     private Decision leave(Member own, ClusterView view) {
-        Optional<String> guard = Removal.guardQuorum(own, view)
-                .or(() -> RootVolume.rebooting(observation)
-                        .filter(other -> own.voter() && view.healthy(own) && mayBeHeld())
-                        .map(other -> other.id() + " reboots with a new root volume"));
+        Optional<String> guard = Removal.guardQuorum(own, view).or(() -> guardReboot(own, view));
         if (guard.isEmpty()) {
             String needed = leaves() + ", but its vote is needed until its replacement has one";
             return whyItLeavesNow(own, view)
@@ -228,6 +224,13 @@ public final class Leaving {
             return new TransferLeadership(next.get(), view, reason(why + guard.get()));
         }
         return hold("more healthy voters", leaves() + ", but its member cannot leave: " + guard.get());
+    }
+
+    private Optional<String> guardReboot(Member own, ClusterView view) {
+        Optional<Instance> other = RootVolume.rebooting(observation);
+        return other.isPresent() && own.voter() && view.healthy(own) && mayBeHeld()
+                ? Optional.of(other.get().id() + " reboots with a new root volume")
+                : Optional.empty();
     }
 
     /** Removes a dead voter although the group is paused. The other nodes keep that voter, because they may not know of this node's notice. */
@@ -272,11 +275,13 @@ public final class Leaving {
         if (spare && Removal.guardQuorum(own.get(), view).isEmpty()) {
             return Optional.of(removeOwnMember(own.get(), view, SPARE));
         }
+        Optional<Member> next = chooseNextLeader(own.get(), view, observation::expects);
         // Only once: otherwise at-risk nodes would keep swapping leadership.
-        return chooseNextLeader(own.get(), view, observation::expects)
-                .filter(next -> !observation.process().transferred())
-                .map(next -> new TransferLeadership(
-                        next, view, reason("EC2 may terminate this instance soon, and its member is the leader")));
+        if (next.isEmpty() || observation.process().transferred()) {
+            return Optional.empty();
+        }
+        return Optional.of(new TransferLeadership(
+                next.get(), view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }
 
     /** Whether the group has enough healthy voters without this node. */

@@ -259,8 +259,10 @@ public final class OwnData {
     /** The other address at which the member of this data serves, if any. */
     static Optional<Address> servesElsewhere(Observation observation) {
         Optional<DataDirectory.Identity> identity = observation.dataDirectory().identity();
-        return identity.filter(own -> observation.ownEtcd() instanceof PeerState.NotServing)
-                .flatMap(own -> ClusterFinder.whereItServes(own.member(), own.cluster(), observation.peers()));
+        if (identity.isEmpty() || !(observation.ownEtcd() instanceof PeerState.NotServing)) {
+            return Optional.empty();
+        }
+        return identity.flatMap(own -> ClusterFinder.whereItServes(own.member(), own.cluster(), observation.peers()));
     }
 
     /**

@@ -31,7 +31,10 @@ final class Pausing {
      * announced would otherwise cost the quorum.
      */
     static Optional<Pause> protecting(Member member, ClusterView view, Observation observation) {
-        return observation.pause().filter(pause -> view.healthy(member) || !observation.isQuorumLeaving(view));
+        Optional<Pause> pause = observation.pause();
+        return pause.isPresent() && (view.healthy(member) || !observation.isQuorumLeaving(view))
+                ? pause
+                : Optional.empty();
     }
 
     /**
@@ -54,10 +57,10 @@ final class Pausing {
         if (decision instanceof Decision.WaitForOtherNode other) {
             return found.view().flatMap(view -> holdBack(other.change(), view, decision));
         }
-        return observation
-                .pause()
-                .filter(pause -> decision instanceof Decision.TransferLeadership)
-                .map(pause -> await(pause, decision.summary(), decision));
+        Optional<Pause> pause = observation.pause();
+        return decision instanceof Decision.TransferLeadership
+                ? pause.map(it -> await(it, decision.summary(), decision))
+                : Optional.empty();
     }
 
     private Optional<Decision> holdBack(MembershipChange change, ClusterView view, Decision decision) {

@@ -46,9 +46,10 @@ final class PeriodicRules {
 
     /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
     static Optional<PeriodicRules> of(Member own, ClusterView view, Observation observation, Policy policy) {
-        return policy.periodic()
-                .filter(periodic -> observation.process().settled() && view.healthy(own))
-                .map(periodic -> new PeriodicRules(own, view, observation, policy, periodic));
+        Optional<Periodic> periodic = policy.periodic();
+        return periodic.isPresent() && observation.process().settled() && view.healthy(own)
+                ? Optional.of(new PeriodicRules(own, view, observation, policy, periodic.get()))
+                : Optional.empty();
     }
 
     Optional<Decision> tagGroup() {
@@ -107,12 +108,13 @@ final class PeriodicRules {
     }
 
     Optional<Decision> promoteReadyLearner() {
-        return learners.ready().stream()
-                .filter(learner -> view.keepsQuorumWithHealthyLearner())
-                .findFirst()
-                .map(learner -> turn.take(
-                        new Promote(learner),
-                        reason(Rule.PROMOTE_LEARNER, learner + " is up to date with the leader")));
+        List<Member> ready = learners.ready();
+        if (ready.isEmpty() || !view.keepsQuorumWithHealthyLearner()) {
+            return Optional.empty();
+        }
+        Member learner = ready.get(0);
+        return Optional.of(turn.take(
+                new Promote(learner), reason(Rule.PROMOTE_LEARNER, learner + " is up to date with the leader")));
     }
 
     Optional<Decision> removeStuckLearner() {

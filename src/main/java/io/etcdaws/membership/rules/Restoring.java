@@ -382,9 +382,10 @@ public final class Restoring {
      * cluster serves. If none serves, another node may have just begun a restore, and its tag must not be overwritten with an older one.
      */
     public static Optional<ClusterTag> presentTag(Observation observation) {
-        return observation.tag().isPresent()
-                ? observation.tag().filter(any -> observation.clusters().serves())
-                : observation.identity().map(own -> ClusterTag.of(own.cluster()));
+        if (observation.tag().isEmpty()) {
+            return observation.identity().map(own -> ClusterTag.of(own.cluster()));
+        }
+        return observation.clusters().serves() ? observation.tag() : Optional.empty();
     }
 
     /**
@@ -417,10 +418,10 @@ public final class Restoring {
 
     /** Returns the tag that lets the old cluster start again, or empty unless this node restores the cluster {@code restored}. */
     public static Optional<ClusterTag> withdrawn(ClusterId restored, ClusterId old, Observation observation) {
-        return observation
-                .tag()
-                .filter(tag -> isUnderWayHere(restored, observation))
-                .map(tag -> tag.served(old));
+        Optional<ClusterTag> tag = observation.tag();
+        return tag.isPresent() && isUnderWayHere(restored, observation)
+                ? Optional.of(tag.get().served(old))
+                : Optional.empty();
     }
 
     /** Whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */

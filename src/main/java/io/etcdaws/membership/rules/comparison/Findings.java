@@ -64,7 +64,8 @@ public record Findings(
     /** Returns the findings after a comparison that began at this time. A comparison that decides nothing keeps the verdict. */
     public Findings after(Comparison comparison, Instant began) {
         int seen = comparison.showsDifference() ? differences + 1 : 0;
-        Optional<Condition> found = comparison.condition().filter(it -> seen >= TIMES_FOR_PROOF);
+        Optional<Condition> difference = comparison.condition();
+        Optional<Condition> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
         Set<MemberId> voters = started(comparison.voters());
         if (hasOwn(comparison.agreeing())) {
             return new Findings(verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);

@@ -43,7 +43,9 @@ public final class LaunchHook {
         if (hasHadCluster(found, seen)) {
             return Optional.of("the group's cluster is down, and may need a restore");
         }
-        return policy.restoreFrom().filter(any -> seen.tag().isEmpty()).map(any -> "the group needs its first restore");
+        return policy.restoreFrom().isPresent() && seen.tag().isEmpty()
+                ? Optional.of("the group needs its first restore")
+                : Optional.empty();
     }
 
     /**
@@ -51,10 +53,8 @@ public final class LaunchHook {
      * node makes no observations.
      */
     public static Optional<String> whyExtended(Group group, InstanceId self) {
-        return group.clusterTag()
-                .flatMap(ClusterTag::restore)
-                .filter(any -> isWorthHolding(group, self))
-                .map(any -> RESTORING);
+        boolean restoring = group.clusterTag().flatMap(ClusterTag::restore).isPresent();
+        return restoring && isWorthHolding(group, self) ? Optional.of(RESTORING) : Optional.empty();
     }
 
     /**
