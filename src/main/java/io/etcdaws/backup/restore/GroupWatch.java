@@ -33,7 +33,7 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
     /** The group as it is now, if a restore may begin in it. */
     Observation requireMayBegin() throws CommandFailed {
         Observation seen = RestoredClusterLoss.withCompletedTag(observe());
-        refuse(Restoring.mayBegin(seen, request.replace()));
+        refuse(Restoring.whyNotBegin(seen, request.replace()));
         requireUnchanged(NodeLosses.silentMajority(seen)
                 .filter(it -> !Terms.unattended(request.call()).accept(it.need()))
                 .map(Loss::text));

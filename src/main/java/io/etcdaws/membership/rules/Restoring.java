@@ -237,7 +237,7 @@ public final class Restoring {
     // What the restoring node does.
 
     /** Returns why no restore may begin on this node, with the fix, or empty if a restore may begin. */
-    public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
+    public static Optional<Refuse> whyNotBegin(Observation observation, boolean replace) {
         Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
         boolean repeated =
                 underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
@@ -266,10 +266,10 @@ public final class Restoring {
         if (!outside.isEmpty()) {
             return Optional.of(outsideTheGroup(outside));
         }
-        return replace ? Optional.empty() : mayStillServe(found, observation);
+        return replace ? Optional.empty() : whyNotLost(found, observation);
     }
 
-    private static Optional<Refuse> mayStillServe(FoundClusters found, Observation observation) {
+    private static Optional<Refuse> whyNotLost(FoundClusters found, Observation observation) {
         if (found.serves()) {
             return Optional.of(new Refuse(
                     Fix.of(Wording.of(new AddOption("to go back in time and lose all later writes, add --replace"))),

@@ -91,7 +91,7 @@ class UnattendedAdviceTest extends RestoreFixture {
     void nobodyIsToldToRepeatARecoveryOrFirstRestoreOfAnotherNode(boolean recovers) {
         Observation seen = restoringOn("i-0000000b", recovers);
 
-        assertAdvisesStatus(Restoring.mayBegin(seen, false).orElseThrow().problem());
+        assertAdvisesStatus(Restoring.whyNotBegin(seen, false).orElseThrow().problem());
         assertAdvisesStatus(((NextStep.Refuse) next(Restoring.Start.Kind.OVERTAKEN, seen)).why());
     }
 

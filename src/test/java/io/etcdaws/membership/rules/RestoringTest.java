@@ -119,7 +119,7 @@ class RestoringTest {
     // Whether a restore may begin.
 
     private static String refusal(Scene scene, boolean replace) {
-        return Restoring.mayBegin(scene.observation(), replace)
+        return Restoring.whyNotBegin(scene.observation(), replace)
                 .map(refuse -> refuse.reason().why())
                 .orElse("");
     }
@@ -178,7 +178,7 @@ class RestoringTest {
     void nodesThatRejectThisOneAreNotToBeTerminated() {
         Scene scene = scene("b", "c").peer("b", "rejected").peer("c", "rejected");
 
-        var refusal = Restoring.mayBegin(scene.observation(), false).orElseThrow();
+        var refusal = Restoring.whyNotBegin(scene.observation(), false).orElseThrow();
 
         assertTrue(refusal.reason().why().endsWith("i-0000000b gives no usable answer: certificate required"));
         assertEquals(

@@ -45,10 +45,10 @@ class UnreadableMembersTest {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
                 "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
-                Restoring.mayBegin(alone, false).orElseThrow().fix().toString());
-        assertEquals(Optional.empty(), Restoring.mayBegin(alone, true));
+                Restoring.whyNotBegin(alone, false).orElseThrow().fix().toString());
+        assertEquals(Optional.empty(), Restoring.whyNotBegin(alone, true));
 
         Scene minority = Scene.of("a").nodes("a not-serving", "b unreadable", "c not-serving");
-        assertTrue(Restoring.mayBegin(minority.observation(), false).isEmpty());
+        assertTrue(Restoring.whyNotBegin(minority.observation(), false).isEmpty());
     }
 }

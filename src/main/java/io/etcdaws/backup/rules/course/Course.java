@@ -214,7 +214,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
     }
 
     private Optional<NextStep> obstacle(Observation seen) {
-        return Restoring.mayBegin(seen, call.replace()).map(it -> new NextStep.Refuse(it.problem()));
+        return Restoring.whyNotBegin(seen, call.replace()).map(it -> new NextStep.Refuse(it.problem()));
     }
 
     /** A relative time moves, and {@code latest --replace} goes back in time only while a cluster serves. */

@@ -470,7 +470,7 @@ class RecoveringTest {
                 .data("member 1 of c1")
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
-        Problem refusal = Restoring.mayBegin(serving, false).orElseThrow().problem();
+        Problem refusal = Restoring.whyNotBegin(serving, false).orElseThrow().problem();
 
         assertEquals(Fix.NONE, RecoveryNews.waits(refusal).fix());
     }
