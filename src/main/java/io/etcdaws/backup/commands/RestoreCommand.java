@@ -96,7 +96,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
         return new Plan(restore, steps);
     }
 
-    /** No node can see a restore before it has tagged the group. */
+    /** Warns that the automatic recovery may begin while the operator reads the plan. No node can see this restore before it has tagged the group. */
     private static void warnOfRecovery(Session session) {
         ClusterAccess.of(session)
                 .lastSeen()

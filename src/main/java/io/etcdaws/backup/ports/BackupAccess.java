@@ -43,10 +43,10 @@ public final class BackupAccess implements RestorePorts.Stores {
             TypedTime::parse,
             "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
 
-    /** The observation is empty if the backup was opened without its group. */
+    /** Holds an opened backup. {@code seen} is empty if the backup was opened without its group. */
     public record Opened(Backup backup, Optional<Observation> seen) {}
 
-    /** S3 answers there with the region of a bucket. */
+    /** S3 is asked in this region if the node's region is unknown. It answers there with the region of any bucket. */
     private static final String FIRST_REGION = "us-east-1";
 
     private final Session session;
@@ -69,7 +69,7 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not " + SnapshotLocations.ALLOWED));
     }
 
-    /** The backup that {@code --from} names, or else that of this node's group. */
+    /** Opens the backup that {@code --from} names, or else the backup of this node's group. */
     public Opened open() throws CommandFailed, IOException {
         Optional<URI> from = session.invocation().value(FROM);
         if (from.isEmpty()) {
@@ -90,7 +90,10 @@ public final class BackupAccess implements RestorePorts.Stores {
         return url.group().narrowedTo(session.settings().aws().clusterTagKey());
     }
 
-    /** The location of a cluster that serves is no copy, and its nodes report on the recording themselves. */
+    /**
+     * Opens the backup, and warns if it lacks recorded changes. There is no warning while the cluster serves, because its location is no copy, and
+     * its nodes report on the recording themselves.
+     */
     private Opened opened(Snapshots snapshots, Optional<Observation> seen) {
         Backup backup = new Backup(snapshots, session::progress);
         if (seen.filter(it -> it.clusters().serves()).isEmpty()) {
@@ -101,7 +104,7 @@ public final class BackupAccess implements RestorePorts.Stores {
         return new Opened(backup, seen);
     }
 
-    /** Elsewhere than on an instance, the failure names the option that works there. */
+    /** Observes the group. If that fails, as it does outside an instance, the message suggests {@code --from} where the command has that option. */
     public Observation observe() throws CommandFailed {
         try {
             return ClusterAccess.of(session).observe();
@@ -144,12 +147,12 @@ public final class BackupAccess implements RestorePorts.Stores {
         return lostFiles;
     }
 
-    /** The result of {@link #searchLostFiles}, if this command has searched. */
+    /** Returns the result of {@link #searchLostFiles}, or empty if this command has not searched. */
     public Optional<CheckResult<BackupLoss>> lostFiles() {
         return lostFiles;
     }
 
-    /** The configured location of snapshots. */
+    /** Returns the configured location of snapshots, or fails if none is set. */
     public URI location() throws CommandFailed {
         String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
         return session.settings()
@@ -158,12 +161,12 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
     }
 
-    /** The group's snapshots as they are now, for a command that writes. */
+    /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, for a command that writes. */
     public Snapshots present(URI location, Observation seen) {
         return Snapshots.of(presentStore(location), seen);
     }
 
-    /** The store as it is now. Opening it requires no metadata and no group. */
+    /** Returns the store as it is now, regardless of {@code --as-of}. Opening it requires no metadata and no group. */
     public SnapshotStore presentStore(URI location) {
         String region = ClusterAccess.of(session)
                 .lastSeen()
@@ -176,7 +179,7 @@ public final class BackupAccess implements RestorePorts.Stores {
         });
     }
 
-    /** All stores of a command share them. Periodic mode gives the session a cache that outlives it. */
+    /** Returns the fetch budget and the download cache that all stores of a command share. In periodic mode, the cache outlives the session. */
     private DownloadResources downloads() {
         if (downloads.isEmpty()) {
             DownloadCache cache =

@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 record LiveGroup(ClusterAccess cluster) implements RestorePorts.Aws {
     private static final Logger log = LoggerFactory.getLogger(LiveGroup.class);
 
-    /** Also delays the termination of this instance if it waits at a hook. Periodic mode cannot, while a command decides about etcd. */
+    /**
+     * Observes the group, and delays the termination of this instance if it waits at a hook. Periodic mode cannot do that while a command decides
+     * about etcd.
+     */
     @Override
     public Observation observe() throws CommandFailed {
         Observation seen = cluster.observe();

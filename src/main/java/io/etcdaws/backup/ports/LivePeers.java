@@ -31,18 +31,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the real members for a restore. */
+/** Queries the real members of etcd for a restore. */
 record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements RestorePorts.Peers {
     private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
     private static final Logger log = LoggerFactory.getLogger(LivePeers.class);
     private static final Duration PROBE = Duration.ofSeconds(2);
 
-    /** Probes all addresses at the same time, because most may be gone. */
     @Override
     public boolean logsIn() {
         return client.logsIn();
     }
 
+    /** Probes all addresses at the same time, because most may be gone. */
     @Override
     public Map<Address, PeerState> probe(Set<Address> addresses) {
         Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
@@ -112,7 +112,7 @@ record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements Restor
         }
     }
 
-    /** The member with the smallest quota stops all writes. */
+    /** Returns the smallest quota that a serving member reports, because the member with that quota stops all writes. */
     private Optional<Quota> reportedQuota(Observation seen) {
         return seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof PeerState.Serving)

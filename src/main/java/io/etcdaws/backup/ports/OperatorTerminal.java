@@ -5,7 +5,7 @@ import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Session;
 import java.io.InputStream;
 
-/** Lets a restore speak through the terminal of its command. */
+/** Lets a restore talk to the operator through the terminal of its command. */
 record OperatorTerminal(Session session) implements RestorePorts.Operator {
     @Override
     public InputStream standardInput() {

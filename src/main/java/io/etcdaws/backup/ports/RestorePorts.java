@@ -41,14 +41,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What a restore talks to. The simulator replaces each part. All methods block. */
+/** Bundles the external systems that a restore talks to. The simulator replaces each of them. All methods block. */
 public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine, Operator operator) {
     /** Talks to the auto scaling group. */
     public interface Aws {
         /** Observes the group, its peers and this node as they are now. */
         Observation observe() throws CommandFailed;
 
-        /** What EC2 says about instances outside the group. */
+        /** Returns what EC2 says about instances outside the group. */
         Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation observation) throws CommandFailed;
 
         void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
@@ -58,16 +58,16 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     public interface Peers {
         Map<Address, PeerState> probe(Set<Address> addresses);
 
-        /** The revision of the data that the member at an address holds; empty if it does not report one. */
+        /** Returns the revision of the member at an address, or empty if the member reports none. */
         OptionalLong revision(Address address);
 
-        /** See {@link ChangeSource#usersVersion}; empty if the member does not answer. */
+        /** Returns the member's {@linkplain ChangeSource#usersVersion version of the users}, or empty if the member does not answer. */
         OptionalLong usersVersion(Address member);
 
-        /** The revision of the cluster that serves, read through a quorum; empty if none does. */
+        /** Returns the revision of the serving cluster, read through a quorum, or empty if no cluster serves. */
         Optional<ChangeSource.Confirmed> confirmed(Observation observation);
 
-        /** Whether this node logs in with a password, which needs a quorum. */
+        /** Returns whether this node logs in with a password, which needs a quorum. */
         default boolean logsIn() {
             return false;
         }
@@ -77,32 +77,32 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         Confirmer confirmer(Observation observation);
 
-        /** The quota that etcd is set up with on this node, or else that of a member that serves; empty if neither is known. */
+        /** Returns the quota that etcd is configured with on this node, or else that of a serving member, or empty if neither is known. */
         Optional<Quota> quota();
 
-        /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
+        /** Clears the alarms of all members except this node's. A failure is only logged. */
         void endOldAlarms(Observation observation);
     }
 
     /** Talks to the stores of backups. */
     public interface Stores {
-        /** The group's snapshots; empty if no location is configured. */
+        /** Returns the group's snapshots, or empty if no location is configured. */
         Optional<Snapshots> snapshots(Observation observation);
 
-        /** The snapshots as they are now, whatever {@code --as-of} says. */
+        /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, or empty if no location is configured. */
         default Optional<Snapshots> snapshotsForSaving(Observation observation) {
             return snapshots(observation);
         }
 
         SnapshotStore store(URI location);
 
-        /** See {@link LossSearch#runPatiently}. */
+        /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LossSearch#runPatiently}. */
         default Optional<CheckResult<BackupLoss>> searchLostFiles(
                 Optional<URI> url, Optional<Snapshots> own, Consumer<String> operator) {
             return new LossSearch(this::store, url, own).runPatiently(operator);
         }
 
-        /** The backup that a URL names. See {@link StoredGroup#narrowedTo}. */
+        /** Returns the backup that a URL names. See {@link StoredGroup#narrowedTo}. */
         default StoredGroup groupAt(BackupUrl url) throws IOException, CommandFailed {
             return url.group();
         }
@@ -115,23 +115,23 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         void unlock();
 
-        /** See {@code ScratchEtcd#requireMemory}. */
+        /** Throws {@link Drill.Skipped} if too little memory is available to start a scratch etcd with a database of this size. */
         void requireMemory(long size) throws IOException, Drill.Skipped;
 
-        /** See {@code ScratchEtcd#serve}. */
+        /** Starts a scratch etcd with the data, and fails unless it serves. Returns why that etcd denies this node the rights of root, if it does. */
         Optional<String> serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped;
 
-        /** Fails if etcd is not installed. */
+        /** Returns a {@link Replay} that uses the installed etcd, or fails if etcd is not installed. */
         Replay replay(EtcdTool tool) throws IOException;
 
         default Instant now() {
             return Instant.now();
         }
 
-        /** The present boot; empty if the system does not report it. */
+        /** Returns the current boot of this machine, or empty if the system does not report it. */
         Optional<Boot> boot();
 
-        /** Measures waits, because the wall clock may step. */
+        /** Starts a monotonic stopwatch for a wait, because the wall clock may step. */
         default Supplier<Duration> stopwatch() {
             return Threads.stopwatch();
         }
@@ -151,7 +151,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         boolean confirm(String question) throws CommandFailed;
 
-        /** Reports a problem that is no part of the result. */
+        /** Reports a problem that is not part of the command's result. */
         default void warn(String line) {
             say(line);
         }

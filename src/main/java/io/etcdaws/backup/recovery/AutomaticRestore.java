@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One attempt at a plain {@code restore latest}. The rule is asked again, with the group as it is, until the tag is written. */
+/**
+ * Makes one attempt at a plain {@code restore latest}. Until the tag is written, it checks {@link Recovering} again with new observations of the
+ * group.
+ */
 final class AutomaticRestore implements Restore.Gate {
     private final RestoreAccess access;
     private final Restore.Request request;
@@ -44,7 +47,10 @@ final class AutomaticRestore implements Restore.Gate {
         this.audit = audit;
     }
 
-    /** What a restore would record now. Fails if it would be refused. It fetches no snapshot, and changes nothing. It is repeated, so it prints nothing. */
+    /**
+     * Returns what a restore would record now, or fails if it would be refused. It fetches no snapshot, and changes nothing. It prints nothing,
+     * because it is called repeatedly.
+     */
     Recovery foresee() throws CommandFailed, IOException {
         RestorePorts ports = access.ports();
         Silent operator = new Silent(ports.operator());
@@ -65,7 +71,7 @@ final class AutomaticRestore implements Restore.Gate {
         }
     }
 
-    /** Whether the attempt has come past its plan, so that the group may wait for the next one. */
+    /** Returns whether this attempt got past its plan, so that the group may be waiting for the next attempt. */
     boolean hasBegun() {
         return begun;
     }
@@ -87,7 +93,7 @@ final class AutomaticRestore implements Restore.Gate {
         return Optional.of(rule.recordOf(choice, data));
     }
 
-    /** The line is written before the data can serve, so that no killed process leaves a recovery without one. */
+    /** Writes the line of the audit log before the data can serve, so that even a killed process leaves no recovery without that line. */
     @Override
     public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) {
         ClusterView lost = rule.seen()

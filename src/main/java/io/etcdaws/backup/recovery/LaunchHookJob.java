@@ -22,9 +22,9 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
     /**
-     * The times are on the monotonic clock.
+     * Holds the state of the job. Its times are on the monotonic clock.
      *
-     * @param blockingSince empty unless the hook may block a replacement
+     * @param blockingSince since when the hook may have blocked a replacement, or empty if it blocks none
      */
     public record State(Optional<Instant> blockingSince, Instant nextLook) {}
 

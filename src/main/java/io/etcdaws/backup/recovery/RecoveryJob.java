@@ -36,14 +36,14 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
     private static final Duration DEADLINE = Duration.ofHours(4);
 
-    /** A refused restore may have read much of the backup. So it may take only a small part of the time. */
+    /** The pause after an attempt grows with this multiple of its duration, because a refused restore may have read much of the backup. */
     private static final int PAUSE_PER_EFFORT = 5;
 
     /**
-     * The times are on the monotonic clock.
+     * Holds the state of the job. Its times are on the monotonic clock.
      *
-     * @param stopped the instances that the rounds have seen stopped. A look needs the store, which may fail for as long as a stop lasts
-     * @param countdown empty until a restore has been announced
+     * @param stopped the instances that the rounds have seen stopped. The job's own check needs the store, which may fail for as long as a stop lasts
+     * @param countdown the operator's time to prevent the restore, or empty until a restore has been announced
      * @param begins when this node's announced restore begins; empty while it waits
      * @param news when the restore begins, or why it waits
      */
@@ -157,7 +157,10 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
                 obstacle);
     }
 
-    /** An interrupted restore has its data, and can finish while the store fails. */
+    /**
+     * Returns the rule with the signs of life and EC2's answers added. An interrupted restore ignores a failure of the store, because it already has
+     * its data.
+     */
     private Recovering gather(Recovering known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
             throws CommandFailed, IOException {
         try {
@@ -192,7 +195,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         return rule.told(stopped, now, store.isPresent()).told(answer, now, store.isPresent());
     }
 
-    /** Until its time, an attempt ends with the choice of the data. The countdown begins when that first succeeds. */
+    /** Restores the cluster if that is due, and otherwise only chooses the data. The countdown begins when that choice first succeeds. */
     private State attempt(Recovering rule, Optional<Countdown> running, AutomaticRestore restore)
             throws CommandFailed, IOException {
         Instant began = parts.clock().instant();

@@ -7,7 +7,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdTool;
 import java.io.Closeable;
 
-/** What periodic mode needs for a restore. It is opened for one attempt, and its methods block. */
+/** Gives periodic mode what it needs for a restore. It is opened for one attempt, and its methods block. */
 public interface RestoreAccess extends Closeable {
     RestorePorts ports() throws CommandFailed;
 

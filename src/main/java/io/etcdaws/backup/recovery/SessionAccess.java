@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 public record SessionAccess(Session session, DownloadCache downloads) implements RestoreAccess, RestorePorts.Operator {
     private static final Logger log = LoggerFactory.getLogger(SessionAccess.class);
 
-    /** Longer than the pause between two attempts. */
+    /** Downloads are kept for this time, which is longer than the pause between two attempts. */
     private static final Duration KEEP_DOWNLOADS = Duration.ofMinutes(10);
 
-    /** All attempts get the same cache. */
+    /** Gives the session the download cache that all attempts share. */
     public SessionAccess {
         session.shared(DownloadCache.class, any -> downloads);
     }

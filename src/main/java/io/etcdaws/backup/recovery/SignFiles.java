@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The signs of life of a group, in {@code @alive/GROUP/}. The name of a file is the sign, and its content lists the members. */
+/** Stores the signs of life of a group in {@code @alive/GROUP/}. The name of a file is the sign, and its content lists the members. */
 final class SignFiles {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
@@ -31,7 +31,10 @@ final class SignFiles {
     private static final String END = "end";
     private static final int LONGEST_BYTES = 64 * 1024;
 
-    /** A listing slows down with each deleted file that it passes. EC2 has forgotten terminated instances long before. */
+    /**
+     * A listing reaches back only this far, because it slows down with each deleted file that it passes. EC2 forgets terminated instances much
+     * sooner.
+     */
     private static final Duration LISTED = Duration.ofHours(6);
 
     private static final int MOST_FILES = 10_000;
@@ -78,7 +81,7 @@ final class SignFiles {
                 .toList();
     }
 
-    /** A list that lacks a member could make a cluster look lost. */
+    /** Returns the members in the file of a sign. Fails if the list is incomplete, because a missing member could make a cluster look lost. */
     private List<Seat> membersAt(SignOfLife sign) throws IOException {
         List<String> lines;
         try (InputStream file = store.open(directory + nameOf(sign))) {

@@ -31,7 +31,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     /**
-     * The times are on the monotonic clock, and the signs have the store's time.
+     * Holds the state of the job. Its times are on the monotonic clock, but the signs of life have the store's time.
      *
      * @param storeAhead how far the store's clock is ahead of the monotonic one, at least
      * @param failure why the store does not take the signs. This node still remembers them

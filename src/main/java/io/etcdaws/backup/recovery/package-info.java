@@ -1,4 +1,4 @@
-/** The jobs of the automatic recovery. */
+/** Contains the jobs of the automatic recovery. */
 @NullMarked
 package io.etcdaws.backup.recovery;
 

@@ -50,13 +50,13 @@ final class LogAppender implements Closeable {
         return dataDirectory.resolve("member/wal/0000000000000000-0000000000000000.wal");
     }
 
-    /** Takes back all that was appended. Only closing may follow. */
+    /** Removes all that was appended. Afterwards, this appender may only be closed. */
     void discard() throws IOException {
         out.flush();
         channel.truncate(start);
     }
 
-    /** Returns where the records end. The file is longer, and filled with zeros. */
+    /** Reads the existing records, and returns the offset at which they end. The rest of the file is filled with zeros. */
     private long readRecords(Path file) throws IOException {
         long end = 0;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
@@ -86,12 +86,12 @@ final class LogAppender implements Closeable {
         }
     }
 
-    /** The index of the last entry. */
+    /** Returns the index of the last entry. */
     long index() {
         return index;
     }
 
-    /** Appends an entry with a request that begins with {@code head}, and goes on with so many bytes of {@code rest}. */
+    /** Appends an entry whose request consists of {@code head}, followed by the {@code restBytes} bytes of {@code rest}. */
     void append(ProtobufWriter head, long restBytes, ChangeFiles.Content rest) throws IOException {
         ProtobufWriter entry = new ProtobufWriter()
                 .number(Field.ENTRY_TERM, TERM)

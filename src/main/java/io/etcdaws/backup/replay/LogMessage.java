@@ -17,17 +17,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The entries of a {@link ReplayLog} as the message with which a leader sends them. Some releases of etcd read no entry of 10 MiB from their
- * log, but take it from a leader. One revision can be that large, because it names each key of a deleted range or an expired lease.
+ * Holds the entries of a {@link ReplayLog} as the Raft message with which a leader sends them. Some releases of etcd read no entry of 10 MiB from
+ * their log, but accept it from a leader. One revision can be that large, because it names each key of a deleted range or an expired lease.
  */
 public record LogMessage(ClusterId cluster, Path file) {
     private static final int METADATA = 1;
     private static final int APPEND = 3;
-    /** They add the two members, and are committed already. */
+    /** A restored log begins with this many entries. They add the two members, and are committed already. */
     private static final int ENTRIES_OF_RESTORE = 2;
 
     private static final long ANY_MEMBER = 1;
-    /** A member without a quorum raises its term with each election. */
+    /** The message has the term of a far later leader, because a member without a quorum raises its own term with each election. */
     private static final long LATER_TERM = Integer.MAX_VALUE;
 
     /** Moves the replayed entries out of the log of a data directory, into a file in that directory. */

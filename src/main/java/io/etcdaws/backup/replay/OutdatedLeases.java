@@ -11,11 +11,11 @@ import java.util.Map;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The leases of a snapshot whose ids were granted again with another time to live. A replay must revoke them, which changes no key and no
- * revision only while they have no keys.
+ * Tracks the leases of a snapshot whose ids were granted again with another time to live. A replay must revoke them, and can only do that without
+ * changing a key or the revision while they have no keys.
  */
 final class OutdatedLeases {
-    /** How many keys each one has. */
+    /** Maps the id of each outdated lease to its number of keys. */
     private final Map<Long, Integer> leases = new HashMap<>();
 
     private final Map<ByteString, Long> keys = new HashMap<>();
@@ -47,7 +47,7 @@ final class OutdatedLeases {
         }
     }
 
-    /** Returns those without keys, each once. */
+    /** Returns the outdated leases that have no keys, and forgets them, so that each is returned once. */
     List<Long> takeUnused() {
         if (!leases.containsValue(0)) {
             return List.of();

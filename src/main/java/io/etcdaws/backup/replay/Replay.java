@@ -16,14 +16,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Adds recorded changes to a snapshot: it restores the snapshot in a scratch directory, appends them to the log there, and lets etcd apply
+ * Adds recorded changes to a snapshot: it restores the snapshot in a scratch directory, appends the changes to the log there, and lets etcd apply
  * them.
  *
  * <p>That etcd is one of two members, and the other does not exist. So it never leads, and no lease expires, which would use up revisions.
  */
 public record Replay(EtcdTool tool, Applier etcd) {
 
-    /** Applies the log of a data directory. If that leads to the expected revision, the database has it afterwards. */
+    /** Applies the log of a data directory. If the log leads to the expected revision, the database file has that revision afterwards. */
     public interface Applier {
         Applied apply(Path directory, long lastEntry, long expected, Optional<RecordedHash> hash) throws IOException;
     }
@@ -31,13 +31,13 @@ public record Replay(EtcdTool tool, Applier etcd) {
     public record Applied(long revision, Optional<KeysHash> hash) {}
 
     /**
-     * A database with the changes.
+     * Describes the database after a replay.
      *
      * @param from the revision of the snapshot, which may be above the one in its description
-     * @param revision is above that of the changes if the snapshot had all of them, and more
+     * @param revision the revision of the database, which is above that of the changes if the snapshot had all of them, and more
      */
     public record Result(Path database, long from, long revision, ReplayProof proof) {
-        /** What the replay of these changes has done and proven, for people. */
+        /** Returns a line for the operator that says what the replay of these changes has done and proven. */
         public String describe(FetchedChanges changes) {
             if (from == revision) {
                 return "The snapshot needs no replay: it has revision " + revision;
@@ -64,7 +64,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
     /**
      * Replays the changes that the snapshot lacks. If there are any, the snapshot's file is deleted.
      *
-     * @param directory for the result; it must not exist
+     * @param directory the directory for the result, which must not exist
      */
     public Result onto(Path snapshot, FetchedChanges changes, Path directory) throws IOException {
         long from = revisionOf(snapshot);

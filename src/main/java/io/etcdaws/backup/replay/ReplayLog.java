@@ -27,7 +27,10 @@ public final class ReplayLog implements ChangeListener, Closeable {
 
     private static final int DEACTIVATE = 2;
 
-    /** With authentication, etcd checks each request as it applies it. This user then exists, and may do all. */
+    /**
+     * All requests are made as this user. With authentication, etcd checks each request as it applies it, and this user then exists and has all
+     * rights.
+     */
     private static final ByteString ROOT = ByteString.fromString("root");
 
     private final LogAppender log;
@@ -48,9 +51,9 @@ public final class ReplayLog implements ChangeListener, Closeable {
     }
 
     /**
-     * Continues the log of a data directory that was just restored with the changes that its database lacks.
+     * Appends the changes that the database lacks to the log of a data directory that was just restored.
      *
-     * @param hash etcd compacts as far as the member had when it computed this
+     * @param hash the recorded hash. etcd compacts as far as the member had when it computed that hash
      * @return the index of the last entry
      */
     public static long write(
@@ -72,7 +75,7 @@ public final class ReplayLog implements ChangeListener, Closeable {
         }
     }
 
-    /** Continues such a log with a compaction of all history. */
+    /** Appends a compaction of all history to the log of a data directory that was just restored. */
     static void writeCompaction(Path dataDirectory, DatabaseFile snapshot) throws IOException {
         try (ReplayLog only = new ReplayLog(dataDirectory, snapshot, Map.of())) {
             only.endAlarms(snapshot);
@@ -174,7 +177,7 @@ public final class ReplayLog implements ChangeListener, Closeable {
         }
     }
 
-    /** Compacts up to a revision, unless it is negative. */
+    /** Appends a compaction up to the revision unless it is negative, commits the log, and returns the index of the last entry. */
     private long finish(long compacted) throws IOException {
         endRevision();
         if (compacted >= 0) {
@@ -190,7 +193,7 @@ public final class ReplayLog implements ChangeListener, Closeable {
         log.append(request().message(kind, content), 0, nothing -> {});
     }
 
-    /** etcd refuses a request that is older than the last change of its users. */
+    /** Begins a request with the highest authentication revision, because etcd refuses a request that is older than the last change of its users. */
     private ProtobufWriter request() {
         return new ProtobufWriter()
                 .message(

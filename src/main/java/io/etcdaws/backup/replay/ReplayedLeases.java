@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Finds the time to live of each lease that a replay uses: the last one that was recorded. etcd cannot change that of a lease with keys, so
- * a replay that has granted another one is written again, with the {@link #corrections}.
+ * Finds the time to live of each lease that a replay uses, which is the last one that was recorded. etcd cannot change the time to live of a lease
+ * with keys, so a replay that has granted a wrong one is written again, with the {@link #corrections}.
  */
 final class ReplayedLeases {
-    /** For a lease whose time to live the recorder has never learned. */
+    /** A lease gets this time to live if the recorder has never learned the real one. */
     private static final long UNKNOWN_SECONDS = 60;
-    /** Beyond that a lease may be granted again, which etcd ignores. */
+    /** At most this many leases are remembered. A forgotten lease may be granted again, which etcd ignores. */
     private static final int MOST_LEASES = 50_000;
 
-    /** The times are in seconds, and 0 until they are known. */
+    /** Holds the recorded and the granted time to live of a lease. Both are in seconds, and are 0 until they are known. */
     private static final class Lease {
         long recorded;
         long granted;
@@ -30,7 +30,7 @@ final class ReplayedLeases {
     private final Map<Long, Long> given;
     private final Map<Long, Long> corrections = new HashMap<>();
 
-    /** With the corrections of an earlier pass over the same changes. */
+    /** Starts a pass with the corrections of an earlier pass over the same changes. */
     ReplayedLeases(Map<Long, Long> given) {
         this.given = given;
     }
@@ -42,7 +42,10 @@ final class ReplayedLeases {
         correct(id, lease);
     }
 
-    /** After the last revision, the id may belong to another lease. So this only stands in for a missing answer. */
+    /**
+     * Notes a time to live that was recorded after the last revision. It only replaces a missing answer, because the id may belong to another lease
+     * by then.
+     */
     void recordedLater(long id, OptionalLong seconds) {
         Lease lease = leases.get(id);
         if (lease != null && lease.lacksAnswer) {
@@ -50,7 +53,7 @@ final class ReplayedLeases {
         }
     }
 
-    /** A key gets this lease. Returns the time to live to grant it with, unless that was done. */
+    /** Notes that a key gets this lease. Returns the time to live to grant the lease with, or empty if it is granted already. */
     OptionalLong use(long id) {
         Lease lease = leaseOf(id);
         if (lease.granted != 0) {
@@ -75,7 +78,7 @@ final class ReplayedLeases {
         return leases.computeIfAbsent(id, any -> new Lease());
     }
 
-    /** The right time to live of each lease that has got another one, from this pass or from the snapshot. */
+    /** Returns the right time to live of each lease that got a wrong one, from this pass or from the snapshot. */
     Map<Long, Long> corrections(DatabaseFile snapshot) throws IOException {
         snapshot.visit("lease", (id, stored) -> {
             Lease lease = leases.get(id.getLong(0));

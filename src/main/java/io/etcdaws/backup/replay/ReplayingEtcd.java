@@ -14,16 +14,19 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The installed etcd, as it applies the log of a {@link Replay}. */
+/** Runs the installed etcd to apply the log of a {@link Replay}. */
 public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Replay.Applier {
     private static final Duration TIME_TO_APPLY = Duration.ofHours(1);
 
-    /** etcd writes its database ten times a second. */
+    /** etcd has this long to write the replayed changes to its database. It normally writes ten times a second. */
     private static final Duration TIME_TO_WRITE = Duration.ofMinutes(1);
 
     private static final String ENTRY_TOO_LARGE = "max entry size limit exceeded";
 
-    /** Each page of metrics slows the replay down. Until the database has the revision, they only show a replay that ends early. */
+    /**
+     * Until the database has the revision, the metrics are read only once in this many polls. Each read slows the replay down, and can only show a
+     * replay that ends early.
+     */
     private static final int POLLS_PER_METRICS = 20;
 
     @Override
@@ -78,7 +81,10 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
         }
     }
 
-    /** If another process has taken a port, the metrics were its own. Then this etcd ends, and is started again. */
+    /**
+     * Sends the message to etcd, and returns false if the connection is refused. Another process may have taken a port and answered for the metrics.
+     * This etcd then ends, and is started again.
+     */
     private boolean delivers(Endpoint etcd, LogMessage message) {
         try {
             EtcdException.await(client.deliver(etcd, message.cluster(), message.file()));

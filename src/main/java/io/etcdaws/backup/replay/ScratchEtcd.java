@@ -22,7 +22,10 @@ public record ScratchEtcd(HttpEtcdClient client) {
     private static final Duration TIME_TO_START = Duration.ofMinutes(5);
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
-    /** The etcd of this node must not be killed for lack of memory. */
+    /**
+     * Throws {@link Skipped} if too little memory is available for a database of this size, so that the etcd of this node is not killed for lack of
+     * memory.
+     */
     public static void requireMemory(long size) throws IOException, Skipped {
         long memory = availableMemory();
         if (memory < size / 2 + SPARE_BYTES) {
@@ -31,7 +34,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
         }
     }
 
-    /** Only Linux reports this; elsewhere, memory is not checked. */
+    /** Returns the available memory in bytes. Only Linux reports it, so the result is unlimited elsewhere. */
     private static long availableMemory() throws IOException {
         Path information = Path.of("/proc/meminfo");
         if (!Files.exists(information)) {
@@ -45,7 +48,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
     }
 
     /**
-     * Fails unless etcd serves the data. It reads all keys before it does.
+     * Starts etcd with the data, and fails unless it serves. etcd reads all keys before it serves.
      *
      * @return why etcd denies this node the rights of root, if it does
      */
@@ -75,7 +78,10 @@ public record ScratchEtcd(HttpEtcdClient client) {
                 "etcd does not start with the restored data");
     }
 
-    /** Metrics need no login, which this etcd could not check: it does not know how the cluster signs its tokens. */
+    /**
+     * Returns whether etcd has a leader. It asks the metrics, which need no login: this etcd could not check one, because it does not know how the
+     * cluster signs its tokens.
+     */
     private boolean serves(Endpoint etcd) {
         return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
     }

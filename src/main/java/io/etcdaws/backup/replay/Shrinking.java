@@ -16,7 +16,7 @@ public final class Shrinking {
     /**
      * Returns a database with the same keys and revision, but without history or free space.
      *
-     * @param directory for the result; it must not exist
+     * @param directory the directory for the result, which must not exist
      */
     public static Path copyOf(Path original, EtcdTool tool, Path directory) throws IOException, Drill.Skipped {
         Path program = ScratchEtcd.installedEtcd();

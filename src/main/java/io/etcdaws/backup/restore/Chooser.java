@@ -35,19 +35,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the data that the {@link Choice} puts first. Whatever it learns on the way, such as how far the changes lead or that a snapshot is
- * damaged, becomes a finding of the inventory, and the same function chooses again.
+ * Fetches the data that {@link Choice} ranks first. Whatever it learns on the way, such as how far the changes lead or that a snapshot is damaged, is
+ * added to the inventory, and the data is then chosen again.
  */
 final class Chooser {
-    /** Makes use of a database that was fetched and checked. */
+    /** Uses a database that was fetched and checked. */
     interface Use<T> {
         T of(Source source, Preparation.Database database) throws IOException, CommandFailed;
     }
 
     /**
-     * Where the data is.
+     * Names the places to look for data in.
      *
-     * @param otherGroup whose backup it is, unless it is that of this node's group
+     * @param otherGroup the group that owns the backup, or empty if it is this node's group
      * @param hasStoreFault whether a store has failed so far
      */
     record Places(
@@ -60,7 +60,7 @@ final class Chooser {
     private final Workspace workspace;
     private final Intent intent;
     private final Places places;
-    /** By name: all data but the snapshots of the catalog. */
+    /** Maps the name of all data to its source, except for the snapshots of the catalog. */
     private final Map<String, Source> sources = new HashMap<>();
 
     private final Map<String, FetchedChanges> changes = new HashMap<>();
@@ -70,7 +70,7 @@ final class Chooser {
     private @Nullable Choice choice;
     private @Nullable UsersChoice chosen;
 
-    /** Takes the inventory. The sources are data that the operator has named. */
+    /** Finds the data in the given places. {@code named} is the data that the operator has named. */
     Chooser(RestorePorts ports, Workspace workspace, Intent intent, Places places, List<Source> named)
             throws IOException {
         this.ports = ports;
@@ -121,7 +121,7 @@ final class Chooser {
         }
     }
 
-    /** The nodes may have the data. Without them, a store that fails ends the command. */
+    /** Adds a failure of the store as a finding, because the nodes may have the data. If no nodes are searched, it throws the failure. */
     private void noteUnexamined(String what, IOException failure) throws IOException {
         if (places.nodes().isEmpty()) {
             throw failure;
@@ -153,7 +153,7 @@ final class Chooser {
         }
     }
 
-    /** The backup; empty if there is none, or if it cannot be listed. */
+    /** Returns the backup, or empty if there is none or it cannot be listed. */
     Optional<BackupInventory> backup() {
         return places.backup().filter(any -> storeFailure.isEmpty());
     }
@@ -195,7 +195,7 @@ final class Chooser {
         }
     }
 
-    /** The data that the command uses. Fails with the refusal if there is one. */
+    /** Returns the data that the command uses, or throws the refusal if there is one. */
     Source choose() throws CommandFailed, IOException {
         Source source = sourceOf(chosen().data());
         return places.otherGroup()
@@ -234,7 +234,7 @@ final class Chooser {
                 : base;
     }
 
-    /** See {@link NodeData#usersVersion}. The plan says so if it cannot be read. */
+    /** Returns the {@linkplain NodeData#usersVersion version of the users} in the data, or empty if it cannot be read. The plan then has a warning. */
     private OptionalLong usersVersion(Candidate data) {
         try {
             return places.nodes().orElseThrow().usersVersion(sourceOf(data));
@@ -269,7 +269,10 @@ final class Chooser {
         }
     }
 
-    /** What the chosen data loses, for the plan. The revision of a file is only known after it was read. */
+    /**
+     * Returns the lines of the plan that say what the chosen data loses. The caller passes the revision, because that of a file is only known after
+     * it was read.
+     */
     List<String> lines(long revision) throws CommandFailed, IOException {
         UsersChoice data = chosen();
         return Stream.concat(choice().lines(data.data().at(revision)).stream(), data.warnings().stream())

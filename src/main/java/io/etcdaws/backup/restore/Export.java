@@ -17,17 +17,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes the first steps of a restore, and ends with a file for {@code etcdutl snapshot restore}.
+ * Exports data as a file for {@code etcdutl snapshot restore}. It chooses and fetches the data as a restore does.
  *
  * @param node where this node has its own data, which is only read
- * @param scratch on the disk of the file, and the caller's to delete
+ * @param scratch a directory on the same disk as the exported file, which the caller must delete
  */
 public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Restore.Request request, Path scratch) {
 
-    /** A complete snapshot in the scratch directory, with lines for the operator. */
+    /** Holds a complete snapshot in the scratch directory, and the lines to show to the operator. */
     public record Made(Path snapshot, long revision, List<String> lines) {
 
-        /** The file appears as a whole, and must be new. */
+        /** Moves the snapshot atomically to a file, which must not exist yet. */
         public void moveTo(Path file) throws IOException {
             Files.setPosixFilePermissions(snapshot, PosixFilePermissions.fromString("rw-------"));
             DurableFiles.keep(snapshot, file);
@@ -56,7 +56,10 @@ public record Export(RestorePorts ports, EtcdTool tool, Restore.Target node, Res
         }
     }
 
-    /** A database that etcd uses must be streamed, because a copy could be torn. */
+    /**
+     * Returns whether the export must observe the group to get its data. That includes a database that etcd uses, which must be streamed because a
+     * copy could be torn.
+     */
     private boolean needsGroup(RestoredData own) throws IOException {
         String name = request.call().source();
         Path file = Path.of(name).toAbsolutePath().normalize();

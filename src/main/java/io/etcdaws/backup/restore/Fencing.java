@@ -45,7 +45,7 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
         }
     }
 
-    /** Returns when the restored cluster may start. The old data of this node must be set aside. */
+    /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
     void await(RestoreRecord record, Claim first) throws CommandFailed, IOException {
         Optional<DataVersion> old = readOld(record, first);
         Supplier<Duration> waited = ports().machine().stopwatch();
@@ -107,7 +107,7 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
         }
     }
 
-    /** Takes the restore back, and returns the failure that ends the command. */
+    /** Undoes the restore, and returns the failure that ends the command. */
     CommandFailed cancel(NextStep.Cancel step) throws CommandFailed, IOException {
         data.store(step.record());
         // A node that confirms at this moment writes the restore into the tag again.

@@ -21,20 +21,20 @@ import java.util.function.Supplier;
 /**
  * Gives a new group its first data. All nodes run this: one restores, and the others wait. {@link NewGroup} decides.
  *
- * @param tool only the node that restores needs it
+ * @param tool finds etcd's tool, which only the node that restores needs
  */
 public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Target target, Restore.Request request) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
-    /** A failure ends the creation of a stack, and may only be a late answer of AWS. */
+    /** The restore is tried more than once, because a failure ends the creation of a stack, and its cause may only be a late answer of AWS. */
     private static final int ATTEMPTS = 2;
 
-    /** What this node would do now. */
+    /** Returns the step that this node would take now. */
     public NewGroup.Step next() throws CommandFailed {
         return NewGroup.next(ports.aws().observe());
     }
 
-    /** Returns when the group has had a cluster, with its id if this node has restored it. */
+    /** Restores the backup, or waits until the group has had a cluster. Returns the cluster's id if this node has restored it. */
     public Optional<ClusterId> run() throws CommandFailed, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         String told = "";
@@ -70,7 +70,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Tar
         }
     }
 
-    /** This restore is one step of {@code setup}, and has none of the options of a typed restore. */
+    /** Rewords a failure for the first restore, which is one step of {@code setup}, and has none of the options of the restore command. */
     public static Problem reworded(Problem failure) {
         return failure.reworded(it -> it.aboutOneStep().withoutOptions());
     }
@@ -98,7 +98,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Tar
         }
     }
 
-    /** A store that cannot be read or written ends the restore. */
+    /** Allows the first restore only once for a group. If the group's store cannot be read or written, the restore fails. */
     private record UsedOnce(Snapshots own, String source) implements Restore.Gate {
         @Override
         public void beforeBeginning(Observation seen) throws CommandFailed, IOException {

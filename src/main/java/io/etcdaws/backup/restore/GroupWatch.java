@@ -23,14 +23,14 @@ record GroupWatch(RestorePorts ports, Restore.Request request) {
 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
+    /** Observes the group, and fails if the tag or note that the restore would overwrite has an unknown format. */
     Observation observe() throws CommandFailed {
         Observation seen = ports.aws().observe();
         refuse(UnknownFormat.in(seen));
         return seen;
     }
 
-    /** The group as it is now, if a restore may begin in it. */
+    /** Returns a new observation of the group, or fails if no restore may begin in it. */
     Observation requireMayBegin() throws CommandFailed {
         Observation seen = RestoredClusterLoss.withCompletedTag(observe());
         refuse(Restoring.whyNotBegin(seen, request.replace()));

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a restore from a URL would give, and what it needs. This takes the first steps of a restore, up to the download of the snapshot.
+ * Describes what a restore from a URL would give, and what it needs. It takes the first steps of a restore, up to the download of the snapshot.
  *
- * @param snapshot the one that it begins with; empty if the URL names a file
- * @param changedBytes of the keys and values that are replayed
+ * @param snapshot the snapshot that the restore begins with, or empty if the URL names a file
+ * @param changedBytes the size of the keys and values that are replayed
  */
 public record Inspection(Candidate data, Optional<Snapshot> snapshot, long changedBytes, List<String> warnings) {
-    /** Refuses as the restore would. The scratch directory is the caller's to delete. */
+    /** Inspects the request, and fails if the restore would be refused. The caller must delete the scratch directory. */
     public static Inspection of(RestorePorts ports, Restore.Request request, Path scratch)
             throws CommandFailed, IOException {
         try (Workspace workspace = new Workspace(scratch.resolve("work"))) {
@@ -35,7 +35,7 @@ public record Inspection(Candidate data, Optional<Snapshot> snapshot, long chang
         }
     }
 
-    /** The free space that the restore demands on etcd's disk. */
+    /** Returns the free space that the restore requires on etcd's disk. */
     public long diskBytes() {
         return Workspace.neededFor(snapshot.orElseThrow().size() + 2 * changedBytes);
     }

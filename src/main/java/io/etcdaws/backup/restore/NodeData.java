@@ -39,7 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Finds the data on this node's disk, and on the other nodes. What is broken does not hide the rest. */
+/** Finds the data on this node's disk, and on the other nodes. Data that cannot be read does not keep it from finding the rest. */
 final class NodeData {
     private final RestorePorts ports;
     private final EtcdTool tool;
@@ -107,7 +107,10 @@ final class NodeData {
         return running;
     }
 
-    /** See {@link Database#usersVersion}. Only the database tells it for a snapshot, which is fetched for that. */
+    /**
+     * Returns the {@linkplain Database#usersVersion version of the users} in the data, or empty if it is not available. A snapshot is fetched for
+     * this, because only its database has the version.
+     */
     OptionalLong usersVersion(Source source) throws IOException, CommandFailed {
         Candidate of = source.candidate();
         return switch (of.kind()) {
@@ -192,7 +195,7 @@ final class NodeData {
         }
     }
 
-    /** What the store says about the data of the other nodes, whose notes this node cannot read. */
+    /** Returns a finding for each other node whose data the store marks as differing. This node cannot read the notes on their disks. */
     List<Finding> verdictsIn(StoredGroup backup) throws IOException {
         List<Finding> verdicts = new ArrayList<>();
         for (Instance other : seen.otherInstances().toList()) {
@@ -204,7 +207,7 @@ final class NodeData {
         return verdicts;
     }
 
-    /** Returns whether it can be used. Unless its cluster was observed, the log beside it must tell that. */
+    /** Adds a database, and returns whether it can be used. Unless its cluster was observed, the cluster is read from the log beside the database. */
     private boolean addDatabase(Path database, Optional<ClusterId> observed) {
         try {
             return addOfCluster(database, observed.isPresent() ? observed : OldDatabases.clusterOf(database));
@@ -230,7 +233,7 @@ final class NodeData {
         return false;
     }
 
-    /** Its revision can be read without the tool, and shows whether other data loses anything. */
+    /** Adds a database that could not be checked. Its revision can be read without etcd's tool, and shows whether other data loses anything. */
     private void addUnchecked(Path database, Optional<ClusterId> cluster, String why) {
         try {
             Candidate candidate = addCandidate(database, cluster, Replay.revisionOf(database));
@@ -259,7 +262,10 @@ final class NodeData {
         return candidate;
     }
 
-    /** etcd may start at any moment and lock its database, and the tool would then wait forever. */
+    /**
+     * Returns the revision of a database. The present database is copied first, because etcd may start at any moment and lock it, and the tool would
+     * then wait forever.
+     */
     private long revisionOf(Path database) throws IOException {
         if (!database.equals(data.presentDatabase())) {
             return tool.revision(database.toString(), database);

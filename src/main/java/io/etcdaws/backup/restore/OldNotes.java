@@ -16,11 +16,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the six files that versions up to 0.4.0 wrote in place of the record. They flushed none, so each may be empty or missing. */
+/**
+ * Reads the six files that versions up to 0.4.0 wrote in place of a {@link RestoreRecord}. Those versions flushed none of them, so each may be empty
+ * or missing.
+ */
 record OldNotes(Path directory) {
     private static final List<String> NAMES = List.of("request", "typed", "goes-back", "lost-at", "kept", "boot");
 
-    /** The notes do not name their cluster. It is that of the prepared data, or of the present data once the prepared data has moved. */
+    /**
+     * Returns the record that the files amount to, or empty if no restore has left any. The files do not name their cluster, so it is taken from the
+     * prepared data, or from the present data once the prepared data has moved.
+     */
     Optional<RestoreRecord> read(Optional<ClusterId> prepared, Optional<ClusterId> present)
             throws IOException, RecordFile.Damaged {
         Path data = directory.resolve("data");
@@ -44,7 +50,10 @@ record OldNotes(Path directory) {
                         : new RestoreRecord.Claiming()));
     }
 
-    /** Without its typed times, a repeated command with a relative time would look like another command. */
+    /**
+     * Returns the request, or empty if its files are incomplete. Without the typed times, a repeated command with a relative time would look like
+     * another command.
+     */
     private Optional<RequestedData> request() throws IOException {
         Optional<String> exact = note("request");
         Optional<String> typed = note("typed").or(() -> exact.filter(it -> !it.matches(".* --(at|as-of) .*")));
@@ -55,7 +64,7 @@ record OldNotes(Path directory) {
         return Optional.of(new RequestedData(exact.get(), typed.get(), Optional.of(begun)));
     }
 
-    /** Empty unless it is text. */
+    /** Returns the content of a file, or empty if the file is missing, too large, or no line of text. */
     private Optional<String> note(String name) throws IOException {
         try {
             return Optional.of(LimitedFile.readText(directory.resolve(name), 64 * LimitedFile.KIB))

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory) {
 
     /**
-     * Fails if they could keep the old cluster running. Returns those that have data of the same cluster as the chosen data, and whether the
-     * old cluster is terminated.
+     * Returns findings for the outside members of the chosen data's cluster, and for an old cluster that is terminated. Fails if members outside the
+     * group could keep the old cluster running.
      */
     List<Finding> find(Candidate chosen, Observation seen) throws CommandFailed {
         List<Finding> findings = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Waits out a short fault of the store that a restore reads, and remembers a fault that has stayed. */
+/** Retries the reads of a restore during a short fault of the store, and remembers whether a read has failed for good. */
 final class PatientStore implements SnapshotStore {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -27,7 +27,7 @@ final class PatientStore implements SnapshotStore {
     private final AtomicBoolean told = new AtomicBoolean();
     private volatile boolean failed;
 
-    /** From then on, no call waits. */
+    /** This is set once a fault has outlasted the retries. No later call waits. */
     private volatile boolean gaveUp;
 
     PatientStore(SnapshotStore store, Consumer<String> operator) {
@@ -96,7 +96,7 @@ final class PatientStore implements SnapshotStore {
         return patiently(() -> store.has(name));
     }
 
-    /** A download that breaks off begins again, and skips what it had. A file is written once, and has a checksum. */
+    /** Opens a file, and resumes its download if that breaks off. This is safe, because a file is written only once, and has a checksum. */
     @Override
     public InputStream open(String name) throws IOException {
         InputStream first = patiently(() -> store.open(name));

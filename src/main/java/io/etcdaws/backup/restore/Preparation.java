@@ -34,17 +34,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
+/** Makes the data directory of the new cluster, and proves that the installed etcd serves it. This affects neither the group nor this node's member. */
 record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Policy policy) {
     /**
-     * A data directory that is not in place.
+     * Describes a data directory that is ready, but not in place yet.
      *
-     * @param data what it was made from
+     * @param data the data that the directory was made from
      * @param findings what was replayed, and whether etcd has served it, for the operator
      */
     record Prepared(Candidate data, Path directory, List<String> findings) {}
 
-    /** A database with all that is to be restored. The findings are for the operator. */
+    /** Describes a database file that has all the data to restore. The findings are lines for the operator. */
     record Database(Candidate data, Path file, ReplayProof proof, List<String> findings) {}
 
     Prepared prepare(Source source, Database database, long highestRevision, Node self)
@@ -70,7 +70,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         return new Prepared(data, directory, findings);
     }
 
-    /** Fetches and checks the data, and replays its changes. It must not be later than the moment. */
+    /** Fetches and checks the data, and replays its changes. Fails if the data is later than the moment. */
     Database database(Source source, Moment until) throws IOException, CommandFailed {
         for (String ofEarlierData : List.of("snapshot", "replay")) {
             ScratchDirectory.deleteTree(workspace.file(ofEarlierData));
@@ -102,7 +102,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         return database;
     }
 
-    /** See {@link QuotaFit}. */
+    /** Shrinks the database if it is too large for etcd's quota. See {@link QuotaFit}. */
     void fitQuota(Database database, Source source, List<String> findings) throws IOException {
         OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
         new QuotaFit(
@@ -140,7 +140,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
                         .toList());
     }
 
-    /** Clients went on writing while the snapshot began. */
+    /** Reports a snapshot that is later than the requested moment, because clients kept writing while the snapshot began. */
     static final class TooLate extends IOException {
         TooLate(String message) {
             super(message);
@@ -162,7 +162,10 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
         }
     }
 
-    /** With a copy, because a running etcd lets leases expire. */
+    /**
+     * Starts etcd with a copy of the directory, and returns the result as a line for the plan. It uses a copy, because a running etcd lets leases
+     * expire.
+     */
     private String tryOut(Path directory, Source source, long size) throws IOException, CommandFailed {
         try {
             ports.machine().requireMemory(size);

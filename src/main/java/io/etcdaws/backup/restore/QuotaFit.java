@@ -25,7 +25,10 @@ record QuotaFit(RestorePorts.Operator operator, EtcdTool tool, Workspace workspa
         }
     }
 
-    /** A failure does not end the restore, because a cluster that only serves reads is better than none. */
+    /**
+     * Shrinks the database, and returns the result as a line for the plan. A failure does not end the restore, because a cluster that only serves
+     * reads is better than none.
+     */
     private String shrink(Path database) throws IOException {
         long before = sizeOf(database);
         Path directory = workspace.file("shrinking");

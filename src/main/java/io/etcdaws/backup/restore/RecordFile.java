@@ -27,7 +27,7 @@ import java.util.zip.CRC32;
 
 /** Stores the {@link RestoreRecord} as lines {@code NAME VALUE}, after a line with their checksum. */
 record RecordFile(Path directory) {
-    /** The record is there, but does not say reliably what the restore wanted. */
+    /** Reports a record that exists, but does not say reliably what the restore wanted. */
     static final class Damaged extends Exception {
         private static final long serialVersionUID = 1;
     }

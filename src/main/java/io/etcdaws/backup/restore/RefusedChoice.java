@@ -6,7 +6,7 @@ import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 
-/** A {@link Refusal} that ends a command. */
+/** Ends a command because of a {@link Refusal}. */
 public final class RefusedChoice extends CommandFailed {
     private final transient Optional<Candidate> offered;
 
@@ -15,7 +15,7 @@ public final class RefusedChoice extends CommandFailed {
         this.offered = refusal.offered();
     }
 
-    /** The data that the advised command uses. */
+    /** Returns the data that the advised command uses, or empty if no data is offered. */
     public Optional<Candidate> offered() {
         return offered;
     }

@@ -67,11 +67,11 @@ import java.util.function.Supplier;
  */
 public final class Restore implements Closeable {
 
-    /** After this time etcd's unit does not seem to start it. */
+    /** If etcd does not serve after this time, the operator is reminded to start its unit. */
     private static final Duration TIME_TO_START = Duration.ofSeconds(20);
 
     /**
-     * The operator's request.
+     * Holds the operator's request for a restore.
      *
      * @param location the source, if it is a URL
      * @param confirmed whether the operator has agreed before seeing the plan
@@ -80,22 +80,22 @@ public final class Restore implements Closeable {
      */
     public record Request(
             RestoreCall call, Optional<URI> location, boolean confirmed, Duration timeout, String typedTimes) {
-        /** With {@code --yes}, and with exact times, if any. */
+        /** Returns a request that has {@code --yes}, and no relative times. */
         public static Request unattended(RestoreCall call, Duration timeout) {
             return new Request(call, SnapshotLocations.parseArgument(call.source()), true, timeout, "");
         }
 
-        /** Whether it asks for the end of a backup, and not for a snapshot or a moment. */
+        /** Returns whether the request asks for the end of a backup, and not for a snapshot or a moment. */
         public boolean wantsLatest() {
             return (call.isLatest() || location.isPresent()) && call.until().isLatest();
         }
 
-        /** Whether the restore goes on although the old cluster serves. */
+        /** Returns whether the restore continues although the old cluster serves. */
         boolean replace() {
             return call.replace();
         }
 
-        /** What two runs of one command line have in common. */
+        /** Returns the source and its times as the operator has typed them. This text is the same for two runs of one command line. */
         String typed() {
             Moment until = call.until();
             return typedTimes.isEmpty()
@@ -105,7 +105,7 @@ public final class Restore implements Closeable {
     }
 
     /**
-     * Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
+     * Says where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
      *
      * @param usesPasswords whether this node logs in with a password, so that applications probably do so, too
      */
@@ -122,7 +122,10 @@ public final class Restore implements Closeable {
                     settings.etcd().username().isPresent());
         }
 
-        /** Data is only replaced on a member, and in a directory that the operator has configured. */
+        /**
+         * Returns the target of a restore that replaces this node's data. Fails on a proxy, and if the operator has not configured the data
+         * directory.
+         */
         public static Target toReplace(Settings settings) throws CommandFailed {
             if (settings.policy().role() == Policy.Role.PROXY) {
                 throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
@@ -135,22 +138,22 @@ public final class Restore implements Closeable {
         }
     }
 
-    /** Further conditions of a restore. Each ends it with an exception. */
+    /** Adds conditions to a restore. Each method can end the restore by throwing an exception. */
     public interface Gate {
         Gate OPEN = new Gate() {};
 
-        /** Is called before a new plan, and again just before the tag is written. */
+        /** Checks the group before a new plan is made, and again just before the tag is written. */
         default void beforeBeginning(Observation seen) throws CommandFailed, IOException {}
 
-        /** Is called instead if an interrupted restore is to be finished. */
+        /** Checks the group before an interrupted restore is finished or cancelled, in place of {@link #beforeBeginning}. */
         default void beforeResuming(Observation seen) throws CommandFailed {}
 
-        /** Is called when the data is chosen, and again just before the tag is written. The tag gets the result. */
+        /** Checks the data when it is chosen, and again just before the tag is written. The result is written into the tag. */
         default Optional<Recovery> admit(Choice choice, Candidate data, Observation seen) throws CommandFailed {
             return Optional.empty();
         }
 
-        /** Is called when all nodes have confirmed, and before the restored data can serve. */
+        /** Runs after all nodes have confirmed the restore, and before the restored data can serve. */
         default void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {}
     }
 
@@ -212,7 +215,7 @@ public final class Restore implements Closeable {
                 : new RestorePlan.Finish((NextStep.Resume) step, disk, seen);
     }
 
-    /** What the gate says about the data that a new plan would choose. It fetches no snapshot. */
+    /** Returns the result of {@link Gate#admit} for the data that a new plan would choose. It fetches no snapshot. */
     public Optional<Recovery> foresee() throws CommandFailed, IOException {
         data.requireOwner();
         return planner.choose(group.requireMayBegin()).recovery();
@@ -313,7 +316,10 @@ public final class Restore implements Closeable {
         return seen;
     }
 
-    /** Until the group is tagged, another restore may begin, and a member may get newer data. */
+    /**
+     * Checks the group once more, tags it, and puts the data in place. Until the group is tagged, another restore may begin, and a member may get
+     * newer data.
+     */
     private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
         Choice choice = plan.choice();
         List<Finding> outside = new OutsideSearch(ports, data, choice.inventory()).find(plan.data(), before);

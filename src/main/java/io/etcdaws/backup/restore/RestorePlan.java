@@ -8,21 +8,21 @@ import io.etcdaws.model.Observation;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a restore will do. */
+/** Says what a restore will do. */
 public sealed interface RestorePlan {
-    /** For the operator: the data, and what is lost with it. */
+    /** Returns the lines that tell the operator which data is restored, and what is lost. */
     List<String> lines();
 
     /**
-     * Restores this data.
+     * The plan is to begin a new restore of this data.
      *
-     * @param directory the data directory that was made from it, and tried
+     * @param directory the data directory that was made from the data, and tested
      * @param choice what the data was chosen from
      */
     record Begin(Candidate data, Path directory, Choice choice, List<String> lines) implements RestorePlan {}
 
     /**
-     * Finishes a restore that was interrupted.
+     * The plan is to finish a restore that was interrupted.
      *
      * @param disk what the step was decided from, together with {@code seen}
      */
@@ -34,7 +34,7 @@ public sealed interface RestorePlan {
         }
     }
 
-    /** Takes back a restore that was interrupted while it was being cancelled. */
+    /** The plan is to finish cancelling a restore whose cancellation was interrupted. */
     record Cancel(NextStep.Cancel step, Traces disk, Observation seen) implements RestorePlan {
         @Override
         public List<String> lines() {

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes the plan of a new restore: finds the data, lets the rules choose, and tries it. Changes only its own workspace. */
+/** Makes the plan of a new restore: it finds the data, lets the rules choose, and tests the chosen data. It changes only its own workspace. */
 record RestorePlanner(
         RestorePorts ports,
         EtcdTool tool,
@@ -30,11 +30,11 @@ record RestorePlanner(
         Restore.Request request,
         Restore.Gate gate) {
     /**
-     * The data before it is fetched.
+     * Holds the chosen data before it is fetched.
      *
-     * @param origin has the data
-     * @param group knows what the data replaces
-     * @param recovery what the gate has said
+     * @param origin fetches the data, from the group or from a URL
+     * @param group knows what the data replaces in this group
+     * @param recovery the result of {@link Restore.Gate#admit}
      */
     record Chosen(Chooser origin, Chooser group, Optional<Recovery> recovery) {}
 
@@ -102,7 +102,7 @@ record RestorePlanner(
         return lines;
     }
 
-    /** Names what the group's backup has beyond the restored data. */
+    /** Returns the lines of the plan that name what the group's backup has beyond the restored data. */
     private List<String> otherData(Chooser group, Candidate restored, Observation seen) throws IOException {
         Optional<BackupInventory> backup = group.backup();
         Choice choice = group.choice();

@@ -42,15 +42,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** etcd's data on this node while a snapshot is restored: the new data is made beside the old, so that only renames are left. */
+/** Manages etcd's data on this node during a restore. The new data is made beside the old, so that only renames are needed to swap them. */
 final class RestoredData {
     static final Problem NO_PROCESS = Problem.of(Wording.of("cannot find the process of etcd; stop etcd on this node, ")
             .plus(Rerun.THEN));
 
-    /** Not directly below the data directory: there a member's directory would count as etcd's. */
+    /** The restore works in this subdirectory, because a member's directory directly below the data directory would count as etcd's data. */
     private static final String WORK = "restoring";
 
-    /** The database in a member's directory. */
+    /** This is the path of the database within a member's directory. */
     private static final Path DATABASE = Path.of("snap", "db");
 
     private static final FileAttribute<?> OWNER_ONLY =
@@ -75,7 +75,7 @@ final class RestoredData {
         return new Workspace(directory.resolve(WORK));
     }
 
-    /** Creates the directory if necessary, as etcd does. Fails if this user's files would not be etcd's. */
+    /** Creates the data directory if necessary, as etcd does. Fails if another user owns it, because etcd would not own the restored files. */
     void requireOwner() throws CommandFailed, IOException {
         created = !Files.exists(directory);
         DurableFiles.createDirectories(directory, OWNER_ONLY);
@@ -94,7 +94,7 @@ final class RestoredData {
         return directory.resolve(WORK).resolve("data");
     }
 
-    /** Deletes the directory if this run has created it and put nothing into it. */
+    /** Deletes the data directory if this run has created it and put nothing into it. */
     void deleteIfUnused() throws IOException {
         try {
             if (created) {
@@ -124,7 +124,7 @@ final class RestoredData {
         }
     }
 
-    /** etcd has no checksum of its values, and would serve wrong ones. */
+    /** Returns the cluster of the prepared data, or empty if its database is damaged. etcd has no checksum of its values, and would serve wrong ones. */
     private Optional<ClusterId> ifIntact(Optional<ClusterId> prepared, Optional<RestoreRecord> record)
             throws IOException {
         if (prepared.isEmpty() || prepared.equals(verified)) {
@@ -152,7 +152,7 @@ final class RestoredData {
         return dataDirectory.resolve("member").resolve(DATABASE);
     }
 
-    /** The restore itself writes etcd's files, so their times say nothing. */
+    /** Returns the data that the request asks for. The time of a file in the data directory is ignored, because the restore itself writes there. */
     RequestedData requested(Restore.Request request) throws IOException {
         Path file = Path.of(request.call().source());
         boolean isGivenFile =
@@ -163,7 +163,10 @@ final class RestoredData {
                 isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty());
     }
 
-    /** Takes over a prepared data directory, so that a later run can finish the restore. No record ever stands beside other data. */
+    /**
+     * Keeps a prepared data directory and writes its record, so that a later run can finish the restore. The record is never on the disk beside other
+     * prepared data.
+     */
     RestoreRecord begin(RestorePlan.Begin plan, Course course) throws IOException {
         RestoreRecord record = new RestoreRecord(
                 clusterIn(plan.directory())
@@ -194,7 +197,7 @@ final class RestoredData {
                 .cluster();
     }
 
-    /** Where a snapshot of the replaced cluster is kept if there is no other place. */
+    /** Returns the file for a snapshot of the replaced cluster, which is used if no store takes that snapshot. */
     Path replacedFile(Instant now) {
         return directory.resolve(
                 "replaced-" + now.truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + ".db");
@@ -208,7 +211,7 @@ final class RestoredData {
         return new OldDatabases(directory).list();
     }
 
-    /** Whether an etcd runs with the present data. */
+    /** Returns whether an etcd runs with the present data. */
     boolean isInUse() throws IOException {
         return etcdData.isInUse();
     }
@@ -236,7 +239,10 @@ final class RestoredData {
         return record.kept().map(directory::resolve).filter(Files::exists);
     }
 
-    /** The old data of this node, if a limit applies to it. Without its name in the record, it is the last data that was set aside. */
+    /**
+     * Returns the version of this node's old data, or empty if there is none or no revision limit applies to it. If the record does not name the old
+     * data, the last data that was set aside is used.
+     */
     Optional<DataVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
         Optional<Path> own = record.kept().map(it -> directory.resolve(it).resolve(DATABASE));
         Path database = Stream.concat(own.stream(), oldDatabases().stream())
@@ -260,7 +266,10 @@ final class RestoredData {
         }
     }
 
-    /** The group waits for this restore, so a tool that fails must neither end it nor hide a later write. */
+    /**
+     * Returns the revision of a database, and reads the file directly if etcd's tool fails. The group waits for this restore, so such a failure must
+     * neither end it nor hide a later write.
+     */
     private static long revisionOf(Path database, EtcdTool tool) throws IOException {
         try {
             return tool.revision(database.toString(), database);
@@ -271,7 +280,10 @@ final class RestoredData {
         }
     }
 
-    /** Puts the data back that this restore has set aside, if any. Its note stays as it is, because the data may be a copy. */
+    /**
+     * Puts the data back that this restore has set aside, if any. The note that names the data's instance is not changed, because the data may be a
+     * copy.
+     */
     void putBack(RestoreRecord record) throws IOException {
         Optional<Path> kept = kept(record);
         if (kept.isPresent()) {
@@ -286,7 +298,7 @@ final class RestoredData {
         completePlacing(self);
     }
 
-    /** The steps after the rename. They can be repeated. */
+    /** Moves the log into place and marks the data as this instance's, after the restored data was renamed. These steps can be repeated. */
     void completePlacing(InstanceId self) throws IOException {
         etcdData.moveLogIntoPlace();
         etcdData.claim(self);
@@ -301,7 +313,7 @@ final class RestoredData {
         }
     }
 
-    /** In one step, because half of the data would pass for all of it. */
+    /** Deletes the prepared data. It is renamed first, because half-deleted data would look complete. */
     private void discardPrepared() throws IOException {
         Path trash = preparedDirectory().resolveSibling("discarded");
         ScratchDirectory.deleteTree(trash);

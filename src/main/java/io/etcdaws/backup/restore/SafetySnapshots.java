@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The snapshots that a restore saves before and after it replaces a cluster. */
+/** Saves snapshots before and after a restore replaces a cluster. */
 record SafetySnapshots(RestorePorts ports, Observation seen) {
-    /** Saves the state of a cluster that is about to be replaced. It goes to the file if the store does not take it. */
+    /** Saves a snapshot of a cluster that is about to be replaced. The snapshot goes to the file if the store does not take it. */
     void saveReplaced(Address member, Path file) throws CommandFailed, IOException {
         try {
             Optional<String> stored = storeReplaced(member);

@@ -72,7 +72,7 @@ final class Search {
         return stores.stream().anyMatch(PatientStore::hasFailed);
     }
 
-    /** In the backup of the group, and on its nodes. */
+    /** Looks for the requested data in the group's backup, and on its nodes. */
     Chooser inGroup(NodeData nodes, Terms terms) throws CommandFailed, IOException {
         if (!request.call().isLatest()) {
             return inGroup(nodes, terms, named(nodes));
@@ -103,13 +103,16 @@ final class Search {
                 .isPresent();
     }
 
-    /** For data that was chosen at a URL. Damage to a snapshot with the same id in the group's own backup does not affect it. */
+    /**
+     * Looks in the group for what the data from a URL replaces. Damage to a snapshot with the same id in the group's own backup does not affect that
+     * data.
+     */
     Chooser inGroupFromUrl(NodeData nodes, Terms terms, Source data) throws IOException {
         return inGroup(
                 nodes, terms, data.as(data.candidate().namedBy(request.call().source())));
     }
 
-    /** For data that is known already. The inventory shows what it replaces. */
+    /** Looks in the group for what the given data replaces. */
     private Chooser inGroup(NodeData nodes, Terms terms, Source data) throws IOException {
         return new Chooser(
                 ports,
@@ -124,7 +127,7 @@ final class Search {
                 backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes), this::hasStoreFault);
     }
 
-    /** In a file, in standard input, or at a URL: of a file, of a group, or of a location that holds one group. */
+    /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
     Chooser withoutGroup() throws CommandFailed, IOException {
         Terms terms = new Terms(request.call(), !request.confirmed(), false);
         Optional<BackupUrl> url = request.location()
@@ -158,7 +161,10 @@ final class Search {
         return chooser;
     }
 
-    /** The command is advised with the nearest proven revisions if the time has none, unless the store may have the proof. */
+    /**
+     * Resolves the requested time into a revision. If none is proven, the failure advises the nearest proven revisions, or a retry if the store has
+     * failed and may have the proof.
+     */
     private Moment resolve(Backup backup, Optional<ChangeSource.Confirmed> serving, RestoreCall again)
             throws IOException, CommandFailed {
         try {
@@ -169,7 +175,10 @@ final class Search {
         }
     }
 
-    /** Older data must not pass for the latest if newer files were deleted, unless the operator agrees. */
+    /**
+     * Searches for deleted files of the backup, so that older data is not mistaken for the latest. The search is skipped if the operator confirms the
+     * plan or accepts the loss.
+     */
     private List<Finding.LostFilesCheck> lostFiles(Terms terms, Optional<Snapshots> own) {
         if (!request.wantsLatest() || request.call().asOf().isPresent() || terms.accept(Loss.Need.CONFIRMATION)) {
             return List.of();
@@ -237,7 +246,7 @@ final class Search {
                 .orElse(new Problem(id + " is not an instance of group " + group.name(), latest));
     }
 
-    /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
+    /** Returns the stored snapshot with this id, or fails with the reason. A store may deliver a snapshot although it cannot list its snapshots. */
     private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
         Optional<Backup> backup = ownBackup(seen);
         Optional<Snapshot> found =

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Data that can be restored, and how it is read.
+ * Pairs data that can be restored with the way to read it.
  *
- * @param description of the snapshot, if it is a stored one
- * @param changes those that are replayed after it is read
+ * @param description the description of the snapshot, if it is a stored one
+ * @param changes the recorded changes that are replayed after the snapshot is read
  */
 record Source(Candidate candidate, Optional<Snapshot> description, Opener opener, Optional<FetchedChanges> changes) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
@@ -32,7 +32,7 @@ record Source(Candidate candidate, Optional<Snapshot> description, Opener opener
         return new Source(candidate, Optional.of(snapshot), () -> snapshots.open(snapshot), Optional.empty());
     }
 
-    /** A file says neither which cluster it is from nor, before it is read, which revision it has. */
+    /** Returns the source for a file. Its cluster is unknown, and so is its revision until the file is read. */
     static Source file(String name, Instant written, Opener opener) {
         DataVersion version = new DataVersion(Optional.empty(), 0, written);
         return of(new Candidate(name, name, Candidate.Kind.GIVEN, version, List.of()), opener);
@@ -42,17 +42,17 @@ record Source(Candidate candidate, Optional<Snapshot> description, Opener opener
         return new Source(candidate, Optional.empty(), opener, Optional.empty());
     }
 
-    /** The size of its database, if that is known before it is read. */
+    /** Returns the size of the database, or empty if it is not known before the data is read. */
     OptionalLong size() {
         return description.stream().mapToLong(Snapshot::size).findFirst();
     }
 
-    /** The name of what {@link #opener} reads, for people. */
+    /** Returns the name that messages show for what {@link #opener} reads. */
     String nameOfFile() {
         return description.map(it -> it.id().toString()).orElse(candidate.description());
     }
 
-    /** Damage in what the operator has given is wrong input. */
+    /** Returns the exit code for a failure to use this data. Damage in data that the operator has given counts as wrong input. */
     ExitCode exitCodeOf(IOException failure) {
         boolean wrongInput = candidate.kind() == Candidate.Kind.GIVEN
                 && (failure instanceof DamagedSnapshot || failure instanceof SnapshotFile.Refused);

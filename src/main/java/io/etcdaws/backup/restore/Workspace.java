@@ -14,10 +14,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The directory in which one run fetches and tries data. It is on etcd's disk, so that only a rename is left. Closing it deletes it. */
+/**
+ * Provides the directory in which one run fetches and tests data, and deletes it when closed. It is on etcd's disk, so that a rename puts the data in
+ * place.
+ */
 final class Workspace implements Closeable {
 
-    /** For the logs of two etcds, and so that the etcd of this node can go on. */
+    /** This much space stays free for the logs of two etcd processes, and so that the etcd of this node can keep running. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     private record Kept(Optional<Snapshot> description, SnapshotFile file) {}
@@ -37,12 +40,12 @@ final class Workspace implements Closeable {
         return directory.get().path().resolve(name);
     }
 
-    /** The largest database that fits. A restore needs it twice at a time. */
+    /** Returns the size of the largest database that fits. A restore needs two copies at a time. */
     long room() throws IOException {
         return (Files.getFileStore(file("")).getUsableSpace() - SPARE_BYTES) / 2;
     }
 
-    /** The free space that a database of this size needs. */
+    /** Returns the free space that the restore of a database of this size needs. */
     static long neededFor(long size) {
         return 2 * size + SPARE_BYTES;
     }
@@ -56,7 +59,7 @@ final class Workspace implements Closeable {
         }
     }
 
-    /** Where a snapshot is unpacked before the data is chosen. It replaces the one that was kept. */
+    /** Returns the path to unpack a snapshot to before the data is chosen. The snapshot that was kept there is forgotten. */
     Path fileToKeep() throws IOException {
         kept = Optional.empty();
         return file("kept");
@@ -66,14 +69,14 @@ final class Workspace implements Closeable {
         kept = Optional.of(new Kept(source.description(), unpacked));
     }
 
-    /** The file that was kept, if it has the stored snapshot of this source. */
+    /** Returns the kept file if it has the stored snapshot of this source, or empty otherwise. */
     Optional<SnapshotFile> kept(Source source) {
         return kept.filter(
                         it -> it.description().isPresent() && it.description().equals(source.description()))
                 .map(Kept::file);
     }
 
-    /** The same for a caller that uses the file up. Another snapshot is deleted, to make room. */
+    /** Hands the kept file over to the caller if it has the stored snapshot of this source. Any other kept file is deleted, to make room. */
     Optional<SnapshotFile> takeKept(Source source) throws IOException {
         Optional<SnapshotFile> same = kept(source);
         Path file = fileToKeep();

@@ -4,13 +4,13 @@ import io.etcdaws.membership.rules.Restoring;
 import java.time.Duration;
 
 /**
- * The equal answers in a row that a restore has got about the group. A single answer of AWS may be old or incomplete.
+ * Counts the equal answers in a row that a restore has received about the group. A single answer of AWS may be old or incomplete.
  *
  * @param since how long the restore had waited at the first of them
  * @param waited how long it had waited at the last of them
  */
 public record Answers(Restoring.Start start, int count, Duration since, Duration waited) {
-    /** An answer of AWS is taken to be no older than this. */
+    /** An answer of AWS is assumed to be no older than this. */
     public static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
 
     public static Answers first(Restoring.Start start, Duration waited) {

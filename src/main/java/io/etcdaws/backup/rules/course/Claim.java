@@ -10,13 +10,13 @@ import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
 /**
- * What a restore says about itself in the group's tag.
+ * Holds what a restore writes about itself into the group's tag.
  *
  * @param limit the newest data that the nodes may give up
- * @param recovery empty if an operator has begun the restore
+ * @param recovery the details of an automatic recovery, or empty if an operator has begun the restore
  */
 public record Claim(Optional<RevisionLimit> limit, Optional<WantedData> wanted, Optional<Recovery> recovery) {
-    /** That of an interrupted run. */
+    /** Returns what an interrupted restore has written into the group's tag. */
     public static Claim in(Observation seen) {
         Optional<ClusterTag> tag = seen.tag();
         return new Claim(

@@ -33,12 +33,12 @@ import java.util.stream.Stream;
  * @param timeout how long the restore waits for the other nodes
  */
 public record Course(RestoreCall call, RequestedData request, Duration timeout) {
-    /** Time for an operator to log in again, and to repeat a command that was interrupted. */
+    /** An operator has this long to log in again and repeat a command that was interrupted. */
     private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
 
     private static final NextStep.Wait FOR_TAG = new NextStep.Wait("AWS to show this restore in the group's tag");
 
-    /** The first step of a command that has waited so long. */
+    /** Returns the first step of a command. {@code waited} is how long the command has already waited for the group's tag. */
     public NextStep first(Traces disk, Observation observed, Duration waited) {
         Observation seen = RestoredClusterLoss.withCompletedTag(observed);
         return cancellation(disk, seen)
@@ -47,7 +47,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                 .orElseGet(() -> mayMissTag(disk, seen, waited) ? FOR_TAG : beginning(disk, seen));
     }
 
-    /** Once the group has moved on, the old data stays aside. */
+    /** Returns the step that finishes an interrupted cancellation, or empty if there is none. Once the group has moved on, the old data stays aside. */
     private Optional<NextStep> cancellation(Traces disk, Observation seen) {
         RestoreRecord record = disk.record().orElse(null);
         if (record == null || !(record.stage() instanceof RestoreRecord.Cancelling stage)) {
@@ -66,7 +66,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                         Fix.of("see whether the cluster serves", OwnCommand.STATUS))));
     }
 
-    /** A restore cannot finish once its cluster has lost the quorum. Of its commands, only a plain {@code latest} keeps that cluster's writes. */
+    /**
+     * Refuses a repeated restore whose cluster has lost its quorum, because that restore cannot finish. Only a plain {@code latest} is allowed,
+     * because it keeps that cluster's writes.
+     */
     private Optional<NextStep> repetitionAfterLoss(Traces disk, Observation seen) {
         if (request.exact().equals(RestoreCall.LATEST) && !call.replace()) {
             return Optional.empty();
@@ -82,7 +85,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                 .map(own -> new NextStep.Refuse(quorumLost(own)));
     }
 
-    /** Why a restore ends whose cluster has served, and has no quorum any more. */
+    /** Returns the problem that ends a restore whose cluster has served, and has lost its quorum since. */
     public static Problem quorumLost(ClusterId restored) {
         return new Problem(
                 "the restore has finished, but its cluster " + restored
@@ -92,7 +95,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                         RestoreCall.of(RestoreCall.LATEST)));
     }
 
-    /** Empty if there is nothing to continue, or if the command replaces it. */
+    /**
+     * Returns the step that resumes an interrupted restore or refuses the command, or empty if there is nothing to resume or the command replaces
+     * that restore.
+     */
     private Optional<NextStep> resumption(Traces disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
         return placed.or(() -> disk.prepared().filter(id -> Restoring.isUnderWayHere(id, seen)))
@@ -107,7 +113,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                         .orElseGet(() -> byTag(it, seen)));
     }
 
-    /** Another node may have completed the tag. Once the cluster has served for a while, the command means a new restore. */
+    /**
+     * Returns whether the data in place belongs to a restore that must still be finished. Another node may have completed the tag. Once the cluster
+     * has served for a while, the command means a new restore.
+     */
     private static boolean isPlaced(ClusterId own, Traces disk, Observation seen) {
         if (Restoring.servesHere(own, seen)
                 && disk.recordOf(own).isPresent()
@@ -137,7 +146,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                 new RestoreRecord.Claiming());
     }
 
-    /** Earlier versions can lose the note that {@code latest} went back in time, and keep the others. The tag shows that. */
+    /**
+     * Returns the request in the record, or empty if it is missing or unreliable. Earlier versions can lose the note that {@code latest} went back in
+     * time, and keep their other notes. The group's tag shows that case.
+     */
     private static Optional<RequestedData> knownRequest(RestoreRecord record, Observation seen) {
         boolean wantsRevision = Restoring.isUnderWayHere(record.cluster(), seen)
                 && Claim.in(seen).wanted().flatMap(WantedData::revision).isPresent();
@@ -145,7 +157,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                 .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCall.LATEST));
     }
 
-    /** Only {@code --replace} may restore something else. */
+    /** Resumes the interrupted restore if the command asks for the same data. A command for other data is refused, unless it has {@code --replace}. */
     private Optional<NextStep> byRecord(NextStep.Resume resume, RequestedData earlier, Observation seen) {
         boolean same = request.repeats(earlier);
         if ((same && !request.hasNewerFileThan(earlier)) || (!call.replace() && namesTaggedData(seen))) {
@@ -187,7 +199,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
                 .isPresent();
     }
 
-    /** The command that {@code status} advises for the restore on this node. */
+    /** Returns the command that {@code status} advises for the restore on this node. */
     private static Optional<RestoreCall> taggedCommand(Observation seen) {
         return restoreHere(seen)
                 .flatMap(restore -> restore.wanted()
@@ -202,7 +214,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         return seen.tag().flatMap(ClusterTag::restore).filter(it -> seen.isSelf(it.on()));
     }
 
-    /** A new plan would discard the prepared data, and could mean other data. */
+    /**
+     * Returns whether AWS may not show the restore in the tag yet. The command then waits, because a new plan would discard the prepared data, and
+     * could mean other data.
+     */
     private static boolean mayMissTag(Traces disk, Observation seen, Duration waited) {
         return disk.prepared().isPresent()
                 && seen.tag().flatMap(ClusterTag::restore).isEmpty()
@@ -217,7 +232,10 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         return Restoring.whyNotBegin(seen, call.replace()).map(it -> new NextStep.Refuse(it.problem()));
     }
 
-    /** A relative time moves, and {@code latest --replace} goes back in time only while a cluster serves. */
+    /**
+     * Refuses a command that may repeat an interrupted one, but means other data now. A relative time moves, and {@code latest --replace} goes back
+     * in time only while a cluster serves.
+     */
     private Optional<NextStep> otherMeaning(Traces disk, Observation seen) {
         RequestedData earlier =
                 disk.record().flatMap(it -> knownRequest(it, seen)).orElse(null);
@@ -256,9 +274,9 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
     }
 
     /**
-     * The next step after this node has tagged the group, and has set its old data aside.
+     * Returns the next step after this node has tagged the group, and has set its old data aside.
      *
-     * @param old that data, which may have taken writes until its etcd was stopped
+     * @param old the data that was set aside, which may have taken writes until its etcd was stopped
      */
     public NextStep next(
             RestoreRecord record, Claim claim, Optional<DataVersion> old, Answers answers, Observation seen) {
@@ -289,12 +307,12 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         return limits(record, claim).anyMatch(limit -> old.isOf(limit.cluster()) && limit.isExceededBy(old.revision()));
     }
 
-    /** The newest data that this node may give up, of each cluster whose data is checked. */
+    /** Returns the highest revision that this node may give up, for each cluster whose data is checked. */
     public static Stream<RevisionLimit> limits(RestoreRecord record, Claim claim) {
         return Stream.concat(claim.limit().stream(), record.ownLimit().stream());
     }
 
-    /** An operator's restore goes before an automatic one. */
+    /** Returns the next step after another restore has taken the group's tag. An operator's restore has priority over an automatic one. */
     private NextStep overtaken(String on, Claim claim, Answers answers, Observation seen) {
         if (claim.recovery().isEmpty() && Claim.in(seen).recovery().isPresent()) {
             return new NextStep.ClaimAgain(
@@ -350,7 +368,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         return new NextStep.Cancel(record.at(new RestoreRecord.Cancelling(old)), why);
     }
 
-    /** The tag that takes a cancelled restore back; empty unless the group's tag still names that restore. */
+    /** Returns the tag that withdraws a cancelled restore, or empty unless the group's tag still names that restore. */
     public static Optional<ClusterTag> withdrawal(RestoreRecord record, Observation seen) {
         return record.stage() instanceof RestoreRecord.Cancelling stage
                 ? stage.old()

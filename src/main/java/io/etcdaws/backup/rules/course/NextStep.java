@@ -2,26 +2,26 @@ package io.etcdaws.backup.rules.course;
 
 import io.etcdaws.model.advice.Problem;
 
-/** What a restore does next. {@link Course} decides. */
+/** Says what a restore does next. {@link Course} decides. */
 public sealed interface NextStep {
-    /** Makes a new plan. */
+    /** The restore makes a new plan. */
     record Begin() implements NextStep {}
 
-    /** Goes on with the data of an interrupted run, which is in place, or only prepared. */
+    /** The restore continues with the data of an interrupted run. That data is either in place or only prepared. */
     record Resume(RestoreRecord record, boolean placed) implements NextStep {}
 
-    /** Looks at the group again. The text continues "waiting for". */
+    /** The restore waits, and observes the group again. {@code what} is the text that follows "waiting for". */
     record Wait(String what) implements NextStep {}
 
-    /** Writes the group's tag again, and then waits. */
+    /** The restore writes the group's tag again, and then waits. */
     record ClaimAgain(Claim claim, Wait then) implements NextStep {}
 
-    /** Puts the restored data in place, so that etcd starts with it. */
+    /** The restore puts its data in place, so that etcd starts with it. */
     record Place() implements NextStep {}
 
-    /** Stores this record, takes the restore back, and fails. */
+    /** The restore stores this record, undoes its changes, and fails. */
     record Cancel(RestoreRecord record, Problem why) implements NextStep {}
 
-    /** Fails, and leaves everything as it is. */
+    /** The restore fails, and leaves everything as it is. */
     record Refuse(Problem why) implements NextStep {}
 }

@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The data that a command asks for, as far as is needed to recognize that command again.
+ * Describes the data that a command asks for, in enough detail to recognize that command again.
  *
  * @param exact the source, with exact times
  * @param typed the source with the times as the operator has typed them. "A minute ago" stays the same text
- * @param fileWritten if the source is a file that the restore does not change itself
+ * @param fileWritten when the source was last modified, if it is a file that the restore does not change itself
  */
 public record RequestedData(String exact, String typed, Optional<Instant> fileWritten) {
     boolean repeats(RequestedData earlier) {

@@ -9,11 +9,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a restore on this node has set out to do. It is on the disk before each step that it names.
+ * Records what a restore on this node has set out to do. The record is on the disk before each step that it names.
  *
- * @param cluster the new one
- * @param checksum of the prepared database; empty if an earlier version has prepared it, or if the record was lost
- * @param request empty if the record was lost, and made again from the group's tag
+ * @param cluster the id of the restored cluster
+ * @param checksum the checksum of the prepared database, or empty if an earlier version has prepared it or the record was lost
+ * @param request the requested data, or empty if the record was lost, and rebuilt from the group's tag
  * @param ownLimit the newest data that this node may give up. It applies only here, so the tag does not have it
  * @param kept the name of the directory that the old data gets, or has got
  */
@@ -26,7 +26,7 @@ public record RestoreRecord(
         Optional<String> kept,
         Stage stage) {
 
-    /** The step that is being taken. */
+    /** Names the step that the restore is taking. */
     public sealed interface Stage {}
 
     /** The group is tagged, and all nodes set their data aside. */
@@ -34,7 +34,7 @@ public record RestoreRecord(
 
     /** The restored data is put in place, and etcd starts with it. */
     public record Placing(Instant at, Optional<Boot> boot) implements Stage {
-        /** The time since then, without the steps of the wall clock. */
+        /** Returns the time since this stage began, corrected for steps of the wall clock. */
         public Duration age(Instant now, Optional<Boot> present) {
             Duration step =
                     boot.flatMap(then -> present.map(it -> it.stepSince(then))).orElse(Duration.ZERO);
@@ -53,7 +53,7 @@ public record RestoreRecord(
         return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, Optional.of(name), stage);
     }
 
-    /** Whether this restore began to go back in time for such a command. */
+    /** Returns whether this restore goes back in time, and asks for the same data as the command. */
     public boolean wentBackFor(RestoreCall call) {
         return goesBack && request.filter(it -> it.exact().equals(call.data())).isPresent();
     }

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What earlier runs of a restore have left on this node's disk.
+ * Holds what earlier runs of a restore have left on this node's disk.
  *
  * @param damaged whether there is a record that cannot be read
  * @param prepared the cluster of the restored data that is not in place yet; empty if that data is damaged
  * @param present the cluster of the data that is in place, also if its log has yet to move to its own directory
- * @param sincePlaced empty unless the record says that the data is put in place
+ * @param sincePlaced the time since the data was put in place, or empty if the record is not at that stage
  */
 public record Traces(
         Optional<RestoreRecord> record,

@@ -17,10 +17,10 @@ import java.util.List;
  * <p>The hook also keeps an update from going on with nodes that cannot reach the members. So silence alone is not enough.
  */
 public record BlockedReplacement(Observation seen) {
-    /** Longer than an election, or a restart of etcd. */
+    /** An outage must last this long, which is longer than an election or a restart of etcd. */
     private static final Duration OUTAGE = Duration.ofMinutes(1);
 
-    /** Whether this node's hook may keep the group from replacing an instance. */
+    /** Returns whether this node's launch hook may keep the group from replacing an instance. */
     public boolean isPossible() {
         return LaunchHook.holds(seen.group(), seen.self().id())
                 && Recovering.isDown(seen)
@@ -29,17 +29,17 @@ public record BlockedReplacement(Observation seen) {
                 && !silent().isEmpty();
     }
 
-    /** Whether it has been {@linkplain #isPossible possible} for long enough. */
+    /** Returns whether a blocked replacement has been {@linkplain #isPossible possible} for long enough. */
     public boolean hasLasted(Instant since) {
         return seen.hasPassed(OUTAGE, since);
     }
 
-    /** Whether the silent instances may be a quorum. Only the end of the signs of life then shows that they do not serve. */
+    /** Returns whether the silent instances may be a quorum. In that case, only the end of the signs of life shows that they do not serve. */
     public boolean needsSigns() {
         return LaunchHook.mayServeUnseen(ClusterFinder.findApartFromAlarm(seen), seen);
     }
 
-    /** Whether the group's cluster has given signs of life, and gives no more. The time is by the clock of the signs. */
+    /** Returns whether the group's cluster has written signs of life, and has stopped. {@code now} must come from the same clock as the signs. */
     public boolean haveEnded(LastSigns life, Instant now) {
         return life.latest()
                 .filter(sign -> seen.tag().orElseThrow().names(sign.cluster()))

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The last signs of life of a group.
+ * Holds the last signs of life of a group.
  *
  * @param signs the oldest first
  * @param members the cluster's members at the latest sign
@@ -19,7 +19,7 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
 
     private static final Duration MARGIN = Duration.ofMinutes(2);
 
-    /** Limits the number of signs: each node gives 360 in this time. */
+    /** This time limits the number of signs that are kept. Each node writes 360 signs in it. */
     private static final Duration LONGEST_LAG = Duration.ofHours(1);
 
     public LastSigns {
@@ -34,7 +34,7 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
         return signs.stream().reduce((earlier, later) -> later);
     }
 
-    /** How long a sign can prove that data which lacks later writes is recent. */
+    /** Returns how long a sign is kept, which is as long as it can prove that data without the latest writes is recent. */
     public static Duration keptFor(Duration maxLoss) {
         return (maxLoss.compareTo(LONGEST_LAG) < 0 ? maxLoss : LONGEST_LAG).plus(MARGIN);
     }
@@ -44,7 +44,7 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
         return new LastSigns(Stream.concat(signs.stream(), other.signs.stream()).toList(), later.members);
     }
 
-    /** Without the signs that are of no use any more. */
+    /** Returns these signs without those that are too old to prove anything. */
     public LastSigns pruned(Duration maxLoss) {
         Instant end = end();
         return new LastSigns(
@@ -58,7 +58,7 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
         return latest().map(SignOfLife::at).orElse(Instant.MIN);
     }
 
-    /** The latest time before which this data has every acknowledged write. */
+    /** Returns the latest time before which the data has every acknowledged write, or empty if no sign proves such a time. */
     Optional<Instant> completeUntil(DataVersion data) {
         return signs.stream()
                 .filter(it -> hasWritesBefore(it, data))

@@ -32,25 +32,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this node restores a lost cluster without an operator (rule {@code recover-cluster} in docs/rules.md). The restore is
- * a plain {@code restore latest}, and has all of its own checks besides.
+ * Decides whether this node restores a lost cluster without an operator (rule {@code recover-cluster} in docs/rules.md). The restore is a plain
+ * {@code restore latest}, so all checks of that command apply, too.
  *
  * @param agreement the verdict about this node's data
  * @param maxLoss the longest time before the loss whose writes may be missing
- * @param now by the clock of the signs
+ * @param now the current time, on the same clock as the signs of life
  */
 public record Recovering(
         Observation seen, LastSigns life, Terminations ended, Agreement agreement, Duration maxLoss, Instant now) {
-    /** A cluster that is lost again so soon has a cause that a restore does not mend. */
+    /** A cluster that is lost again within this time is not recovered, because a restore does not fix the cause. */
     private static final Duration BETWEEN_RECOVERIES = Duration.ofHours(1);
 
-    /** The turns only save work: of two restores, only one can finish. */
+    /** Each node begins this much later than the one before it. The turns only save work, because only one of two restores can finish. */
     private static final Duration BETWEEN_TURNS = Duration.ofSeconds(15);
 
     private static final Fix BY_HAND =
             Fix.of("to decide yourself, read the plan of a restore", OwnCommand.RESTORE_LATEST);
 
-    /** Whether the group has had a cluster, and none serves. */
+    /** Returns whether the group has had a cluster, and none serves. */
     public static boolean isDown(Observation seen) {
         return !ClusterFinder.findApartFromAlarm(seen).serves()
                 && seen.tag()
@@ -58,7 +58,7 @@ public record Recovering(
                         .isPresent();
     }
 
-    /** Whether the tag names an automatic restore on this node, which needs no second countdown. */
+    /** Returns whether the group's tag names an automatic restore on this node, which needs no second countdown. */
     public static boolean isInterruptedHere(Observation seen) {
         return RestoredClusterLoss.withCompletedTag(seen)
                 .tag()
@@ -76,12 +76,12 @@ public record Recovering(
         return new Recovering(seen, signs, ended, agreement, maxLoss, now);
     }
 
-    /** Adds an {@linkplain Terminations#with answer of EC2}, and moves on to its time. */
+    /** Returns this rule with an {@linkplain Terminations#with answer of EC2} added, and with that answer's time as the current time. */
     public Recovering told(Collection<Instance> answer, Instant at, boolean isStoresTime) {
         return new Recovering(seen, life, ended.with(answer, at, isStoresTime), agreement, maxLoss, at);
     }
 
-    /** The instances that the rule needs EC2's answer about. */
+    /** Returns the instances whose state this rule needs from EC2. */
     public Set<InstanceId> toLookUp() {
         return Stream.concat(
                         memberLists().flatMap(List::stream).flatMap(it -> it.instance().stream()),
@@ -90,12 +90,15 @@ public record Recovering(
                 .collect(Collectors.toSet());
     }
 
-    /** Why this node neither begins nor finishes a restore. The time until a restore counts only while there is no such reason. */
+    /**
+     * Returns why this node neither begins nor finishes a restore, or empty if nothing forbids it. The countdown runs only while there is no such
+     * reason.
+     */
     public Optional<Problem> objection() {
         return ofOperator().or(() -> isInterruptedHere(seen) ? Optional.empty() : ofLoss());
     }
 
-    /** Why a new restore must not use this data. */
+    /** Returns why a new restore must not use this data, or empty if it may. */
     public Optional<Problem> objection(Choice choice, Candidate data) {
         return ofOperator()
                 .or(this::ofLoss)
@@ -106,21 +109,21 @@ public record Recovering(
     }
 
     /**
-     * Whether this node has waited long enough for an operator, and for the nodes with earlier turns.
+     * Returns whether this node has waited long enough for an operator, and for the nodes with earlier turns.
      *
-     * @param time on the monotonic clock
+     * @param time the current time on the monotonic clock
      */
     public boolean isDue(Optional<Countdown> announced, Instant time) {
         return isInterruptedHere(seen)
                 || announced.filter(it -> !time.isBefore(it.end().plus(turn()))).isPresent();
     }
 
-    /** How much later than the first node this node begins. */
+    /** Returns how much later than the first node this node begins the restore. */
     public Duration turn() {
         return BETWEEN_TURNS.multipliedBy(earlierTurns().size());
     }
 
-    /** The nodes that begin before this one, in their order. Nodes with data come first, because they need no backup. */
+    /** Returns the nodes that begin before this one, in their order. Nodes with data come first, because they need no backup. */
     List<InstanceId> earlierTurns() {
         return seen.group().expected().stream()
                 .filter(it -> it.state() == InstanceState.RUNNING || seen.isSelf(it.id()))
@@ -136,7 +139,7 @@ public record Recovering(
                 : seen.etcdOn(instance).flatMap(PeerState::reportedCluster).isPresent();
     }
 
-    /** The record of a restore that has no {@link #objection(Choice, Candidate) objection}. */
+    /** Returns what the group's tag records about the recovery. The data must have no {@link #objection(Choice, Candidate) objection}. */
     public Recovery recordOf(Choice choice, Candidate data) {
         Instant lost = lastServed(voters(), voters().size());
         Instant unseen = lastUnseen(choice);
@@ -148,7 +151,7 @@ public record Recovering(
                 unseen.isAfter(lost) ? unseen : lost);
     }
 
-    /** What EC2 says about the voters, as a sentence. */
+    /** Returns a sentence that says how many voters EC2 reports as terminated. */
     public String terminated() {
         return terminatedIn(life.members());
     }
@@ -205,7 +208,10 @@ public record Recovering(
                 .map(members -> Problem.of("the cluster may get its quorum back: " + terminatedIn(members)));
     }
 
-    /** The terminated voters may have left after the last sign. Only the list of a member that is left shows that. */
+    /**
+     * Objects if this node's member does not show its member list. The terminated voters may have left the cluster after the last sign of life, and
+     * only the list of a surviving member shows that.
+     */
     private Optional<Problem> ofOwnMember(ClusterId lost) {
         boolean hidesList = seen.dataDirectory().cluster().equals(Optional.of(lost))
                 && seen.ownEtcd().reportedMembers().isEmpty();
@@ -214,13 +220,16 @@ public record Recovering(
                 : Optional.empty();
     }
 
-    /** The cluster of an unfinished restore has no sign of life, unless it has served. */
+    /**
+     * Returns whether this is the group's last cluster, or one that an unfinished restore replaces. The cluster of an unfinished restore has no sign
+     * of life, unless it has served.
+     */
     private boolean isLastCluster(ClusterId cluster) {
         return tag().names(cluster)
                 || (restoringOn().isPresent() && tag().replaced().contains(cluster.toString()));
     }
 
-    /** A member without a known instance may still run, and have the newest writes. */
+    /** Objects if a member's instance is unknown, because that member may still run and have the newest writes. */
     private Optional<Problem> ofUnknownMachines() {
         return memberLists()
                 .flatMap(List::stream)
@@ -230,7 +239,7 @@ public record Recovering(
                         byHand("it cannot read the data of member " + seat.member() + ", whose instance is not known"));
     }
 
-    /** The members may have changed after the last sign, so every instance that exists must show what it has. */
+    /** Objects unless every existing instance shows which data it has, because the members may have changed after the last sign of life. */
     private Optional<Problem> ofUnreadNodes(Choice choice) {
         List<InstanceId> fenced =
                 tag().restore().map(ClusterTag.PendingRestore::fenced).orElse(List.of());
@@ -259,7 +268,10 @@ public record Recovering(
                 : byHand("it cannot read which data these instances have: " + String.join(", ", unread));
     }
 
-    /** Only a member's own node knows whether its data was found to differ. */
+    /**
+     * Objects if the best data is on another node, or may differ from that of the other members. Only a member's own node knows whether its data was
+     * found to differ.
+     */
     private Optional<Problem> ofSource(Candidate data) {
         if (data.isStored()) {
             return Optional.empty();
@@ -306,7 +318,10 @@ public record Recovering(
         return new Recovering(seen, life, ended.afterRestart(), agreement, maxLoss, now);
     }
 
-    /** A new value in the environment needs a restart, so the value must be enough for the next process, too. */
+    /**
+     * Returns the sentence that says which {@code recovery.max-loss} would have been enough. A new value in the environment needs a restart, so the
+     * value must be enough for the next process, too.
+     */
     private String enough(Duration unproven, Optional<Duration> afterRestart) {
         String text = ". recovery.max-loss = " + asSetting(afterRestart.orElse(unproven))
                 + " would have been enough, but it is " + asSetting(maxLoss);
@@ -322,15 +337,15 @@ public record Recovering(
         return unproven.compareTo(maxLoss) <= 0;
     }
 
-    /** Rounds up to whole seconds. */
+    /** Formats a duration as the value of a setting, rounded up to whole seconds. */
     private static String asSetting(Duration time) {
         long seconds = time.plusSeconds(1).minusNanos(1).toSeconds();
         return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
     }
 
     /**
-     * Until when the cluster may have served without a member whose data the restore has read. If there is none, the members may also have
-     * changed after the last sign, so that any of them was the only voter in the end.
+     * Returns until when the cluster may have served without any member whose data the restore has read. If the restore has read no member, the
+     * members may also have changed after the last sign of life, so that any of them was the only voter in the end.
      */
     private Instant lastUnseen(Choice choice) {
         List<Seat> unseen = voters().stream()
@@ -349,14 +364,14 @@ public record Recovering(
         return proven.filter(possible::isAfter).orElse(possible);
     }
 
-    /** Until when these members may have been a quorum of so many voters, or the cluster is known to have served. */
+    /** Returns until when these members may have been a quorum among {@code voters} voters, or the time of the last sign of life if that is later. */
     private Instant lastServed(List<Seat> some, int voters) {
         Instant possible = ended.endOfQuorum(some, ClusterView.quorumOf(voters));
         Instant known = life.latest().orElseThrow().at();
         return possible.isAfter(known) ? possible : known;
     }
 
-    /** Whether the restore has read the revision of the data with which the member on an instance runs. */
+    /** Returns whether the restore has read the revision of the data with which the member on an instance runs. */
     private boolean showsData(InstanceId instance, Choice choice) {
         boolean onOwnDisk = seen.isSelf(instance) && seen.dataDirectory().holdsData();
         return choice.inventory()
@@ -365,7 +380,7 @@ public record Recovering(
                 .anyMatch(it -> it.name().equals(instance.value()) || (onOwnDisk && it.isOwnDatabase()));
     }
 
-    /** The list of the last sign, and that of a member that is left. Either may be the later one. */
+    /** Returns the member list of the last sign of life, and that of a surviving member. Either may be the later one. */
     private Stream<List<Seat>> memberLists() {
         Stream<List<Seat>> ofMember = seen.clusters().view().stream()
                 .map(view -> view.members().stream().map(this::seatOf).toList())

@@ -14,7 +14,10 @@ public final class RecoveryNews {
 
     private RecoveryNews() {}
 
-    /** Each node has its own countdown, so only the node with the first turn knows how long an operator can pause the group. */
+    /**
+     * Returns the announcement of a recovery. Each node has its own countdown, so only the node with the first turn knows how long an operator can
+     * still pause the group.
+     */
     public static Problem begins(Instant at, Recovering rule, Recovery planned) {
         String unless = rule.earlierTurns().stream()
                 .findFirst()
@@ -29,7 +32,10 @@ public final class RecoveryNews {
                         OwnCommand.PAUSE));
     }
 
-    /** A restore words its failures for an operator who has typed it. The recovery repeats it by itself, and never replaces a cluster that serves. */
+    /**
+     * Returns why the recovery waits, reworded from a failure that addresses an operator who has typed a restore. The recovery repeats the restore by
+     * itself, and never replaces a cluster that serves.
+     */
     public static Problem waits(Problem why) {
         return why.reworded(Wording::inRecovery).after("the automatic recovery waits, because ");
     }

@@ -9,9 +9,9 @@ import io.etcdaws.model.etcd.MemberId;
 import java.util.Optional;
 
 /**
- * A member, and the instance that it runs on.
+ * Pairs a member with the instance that it runs on.
  *
- * @param instance empty if it is not known. Such a member never counts as lost
+ * @param instance the instance, or empty if it is not known. A member without a known instance never counts as lost
  */
 public record Seat(MemberId member, boolean votes, Optional<InstanceId> instance) {
     public static Seat of(Member member, Observation seen) {

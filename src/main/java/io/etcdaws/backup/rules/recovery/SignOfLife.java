@@ -9,9 +9,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** The proof, by a read through a quorum, that a cluster served at a time, and had acknowledged no later revision before it. */
+/** Proves, by a read through a quorum, that a cluster served at a time, and had acknowledged no later revision before that time. */
 public record SignOfLife(Instant at, ClusterId cluster, long revision) {
-    /** A member whose data differs may report a wrong revision. */
+    /**
+     * Returns whether this node's member may write a sign of life. A member of a second cluster may not, and neither may one whose data differs,
+     * because it may report a wrong revision.
+     */
     public static boolean mayBeGiven(Observation seen, Agreement agreement) {
         return seen.identity()
                 .filter(own -> !agreement.differs(own))
@@ -20,8 +23,8 @@ public record SignOfLife(Instant at, ClusterId cluster, long revision) {
     }
 
     /**
-     * The time of a sign; empty if there must be no sign. If there is a store, only its clock counts: a node's clock may be ahead, and
-     * would make old data look recent.
+     * Returns the time of a sign of life, or empty if no sign may be written. If there is a store, only its clock counts, because a node's clock may
+     * be ahead, and would make old data look recent.
      *
      * @param asked when the read began, on the monotonic clock
      * @param byWallClock the same moment on this node's clock

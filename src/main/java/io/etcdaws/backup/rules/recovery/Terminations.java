@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
- * What EC2 has said about instances that can never run again. It forgets them after about an hour, and "not found" proves nothing.
+ * Remembers what EC2 has said about instances that can never run again. EC2 forgets them after about an hour, and "not found" proves nothing.
  *
- * @param begun when the termination of each had begun, at the latest, or the stop that lasted until then
- * @param complete those that are terminated. An instance that is shutting down may still run etcd
+ * @param begun for each instance, the latest time at which its termination, or a stop that lasted until then, can have begun
+ * @param complete the instances that are terminated. An instance that is shutting down may still run etcd
  * @param stops the instances that were seen stopped, and not running since. EC2 reports only the latest change of a state
  * @param dated the times of termination that EC2 itself reports
  */
@@ -30,7 +30,10 @@ public record Terminations(
         Map<InstanceId, Instant> dated) {
     public static final Terminations NONE = new Terminations(Map.of(), Set.of(), Map.of(), Map.of());
 
-    /** A stop, and the start before it. A start between two answers shows only in the time of the last start. */
+    /**
+     * Records when an instance stopped, and when it was last started. If it runs between two answers of EC2, only the time of its last start shows
+     * that.
+     */
     public record Stop(Optional<Instant> startedAt, Instant at) {}
 
     public Terminations {
@@ -41,7 +44,7 @@ public record Terminations(
     }
 
     /**
-     * Adds an answer of EC2.
+     * Returns these terminations with an answer of EC2 added.
      *
      * @param isStoresTime whether {@code now} is the store's time. EC2's times cannot be compared with a node's clock, which may be wrong
      */
@@ -70,7 +73,10 @@ public record Terminations(
         return new Terminations(times, terminated, stopped, dates);
     }
 
-    /** What a later process can still learn from EC2. It has seen no stop, and can set no bound to a termination without a time. */
+    /**
+     * Returns what a restarted process could still learn from EC2. That process has seen no stop, and cannot date a termination for which EC2 reports
+     * no time.
+     */
     Terminations afterRestart() {
         return new Terminations(dated, complete, Map.of(), dated);
     }
@@ -107,14 +113,14 @@ public record Terminations(
         return seat.instance().filter(complete::contains).isPresent();
     }
 
-    /** Whether too few of these members are left for a quorum. */
+    /** Returns whether so many voters among these members are terminated that the rest is no quorum. */
     boolean endQuorumOf(List<Seat> members) {
         List<Seat> voters = members.stream().filter(Seat::votes).toList();
         return !voters.isEmpty()
                 && voters.stream().filter(it -> !has(it)).count() < ClusterView.quorumOf(voters.size());
     }
 
-    /** From when on fewer than a quorum of these voters were left; {@link Instant#MIN} if they never were one. */
+    /** Returns the time from which fewer than a quorum of these voters were left, or {@link Instant#MIN} if they never were a quorum. */
     Instant endOfQuorum(List<Seat> voters, int quorum) {
         return voters.stream()
                 .map(voter -> voter.instance()

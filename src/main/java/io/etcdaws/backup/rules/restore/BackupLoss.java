@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a backup has lost, as the versions of its bucket show it.
+ * Describes the files that a backup has lost, as the object versions of its bucket show them.
  *
- * @param before the backup when the losses began. It has all older moments
- * @param furthest the backup when it led furthest. The recording may have gone on while older files were deleted
- * @param left how far its intact files lead now
- * @param newestLost the newest snapshot, or the last change after it, if that is lost
- * @param newest the same, whether it is lost or not
+ * @param before the backup when the losses began, which still has all older moments
+ * @param furthest the backup when it reached its newest data. The recording may have continued while older files were deleted
+ * @param left the newest data that the intact files reach now
+ * @param newestLost the newest snapshot, or the last change after it, if that file is lost
+ * @param newest the newest snapshot, or the last change after it, whether it is lost or not
  */
 public record BackupLoss(
         String group,
@@ -27,15 +27,15 @@ public record BackupLoss(
         Optional<DataVersion> newestLost,
         Optional<DataVersion> newest) {
 
-    /** The purpose of a command with {@code --as-of}. */
+    /** This text introduces the advice to run a command with {@code --as-of}. */
     public static final String TO_READ = "To read the backup as it was before";
 
-    /** The cause follows. */
+    /** This text begins the message about a failed search for lost files. The caller appends the cause. */
     public static final String CANNOT_CHECK = "Cannot check whether newer files of the backup were deleted: ";
 
-    /** How far the backup led as of a time. */
+    /** Holds the newest data that the backup reached as of a time. */
     public record State(Instant time, Optional<DataVersion> reach) {
-        /** Of those that lead equally far, the earliest. */
+        /** Returns the state that reaches the newest data. If several reach equally far, the earliest one wins. */
         public static Optional<State> furthest(List<State> states) {
             return states.stream()
                     .sorted(Comparator.comparing(State::time))
@@ -43,23 +43,26 @@ public record BackupLoss(
         }
     }
 
-    /** Empty unless the search has found a loss. */
+    /** Returns the loss that the search has found, or empty if it found none or could not run. */
     public static Optional<BackupLoss> foundBy(CheckResult<BackupLoss> search) {
         return search instanceof CheckResult.Failed<BackupLoss> lost ? Optional.of(lost.finding()) : Optional.empty();
     }
 
-    /** When the losses began. */
+    /** Returns the time when the losses began. */
     public Instant since() {
         return before.time();
     }
 
-    /** The time for {@code --as-of} that gives the data of a command. */
+    /** Returns the time for {@code --as-of} at which the backup has the data that a command asks for. */
     public Instant asOfFor(RestoreCall call, boolean wantsLatest) {
         boolean needsLater = wantsLatest || before.reach().stream().allMatch(it -> isAfter(call, it));
         return needsLater && hasGrown() ? furthest.time() : since();
     }
 
-    /** A time needs evidence from after it, so the time of the last change counts as later. */
+    /**
+     * Returns whether the command asks for data after {@code reach}. The time of {@code reach} itself counts as later, because a time needs evidence
+     * from after it.
+     */
     private static boolean isAfter(RestoreCall call, DataVersion reach) {
         Moment moment = call.until();
         return moment.time()
@@ -73,12 +76,12 @@ public record BackupLoss(
         return isNewer(furthest.reach(), before.reach());
     }
 
-    /** Whether the lost files have later changes than some data. */
+    /** Returns whether the lost files have later changes than the given data. */
     public boolean isBeyond(DataVersion data) {
         return isNewer(newestLost, Optional.of(data));
     }
 
-    /** Whether the backup as it was gives later data than the best other one, or else than the present backup. */
+    /** Returns whether the backup once reached later data than {@code best}, or than the present backup if {@code best} is empty. */
     public boolean wasBetterThan(Optional<DataVersion> best) {
         return isNewer(furthest.reach(), best.or(() -> left));
     }

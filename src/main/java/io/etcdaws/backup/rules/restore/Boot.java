@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One boot of this machine. It lets two processes measure a time between them although the wall clock has stepped.
+ * Identifies one boot of this machine, so that two processes can measure the time between them even if the wall clock has stepped.
  *
  * @param at the wall clock minus the uptime, which moves with each step of the clock
  */
@@ -18,7 +18,7 @@ public record Boot(String id, Instant at) {
                 : Optional.empty();
     }
 
-    /** How far the clock has stepped since an earlier reading; zero after a reboot, which hides that. */
+    /** Returns how far the wall clock has stepped since an earlier reading. After a reboot, the step cannot be measured, and the result is zero. */
     public Duration stepSince(Boot earlier) {
         return id.equals(earlier.id) ? Duration.between(earlier.at, at) : Duration.ZERO;
     }

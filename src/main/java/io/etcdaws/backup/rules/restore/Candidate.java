@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Data that a restore could use.
+ * Describes data that a restore could use.
  *
  * @param name what the operator types to restore it: a snapshot's id, an instance's id, or a path
- * @param description what it is, for people
- * @param members those of its cluster, as far as they are known
+ * @param description the text that messages show for the data
+ * @param members the members of the data's cluster, as far as they are known
  * @param own whether it is the data of this node's member
  */
 public record Candidate(
@@ -30,27 +30,27 @@ public record Candidate(
     private static final String OWN = "this node's own data";
 
     public enum Kind {
-        /** In the group's store. */
+        /** The data is a snapshot in the group's store. */
         SNAPSHOT,
-        /** A snapshot with the changes that were recorded after it. */
+        /** The data is a snapshot with the changes that were recorded after it. */
         CHANGES,
-        /** The state that a restore saved before it replaced a cluster. Somebody wanted to get rid of it. */
+        /** The data is the snapshot that a restore saved before it replaced a cluster, so somebody wanted to discard that state. */
         BEFORE_RESTORE,
-        /** In the group's store, but from a member whose data differed, see {@code Provenance}. */
+        /** The data is a snapshot in the group's store from a member whose data differed from the majority. See {@code Provenance}. */
         SUSPECT,
-        /** In the store, but its description is lost, and was made from its data. It may be suspect although it has no mark. */
+        /** The data is a stored snapshot whose description was lost, and rebuilt from its data. It may be suspect although it has no mark. */
         UNDESCRIBED,
-        /** A database on this node's disk. */
+        /** The data is a database file on this node's disk. */
         DATABASE,
-        /** An etcd that provides a snapshot, on this node or another one. It needs no quorum for that. */
+        /** The data is in a running etcd that provides a snapshot, on this node or another one. etcd needs no quorum for that. */
         RUNNING_MEMBER,
-        /** On another node, whose etcd reports its revision but provides no snapshot. */
+        /** The data is on another node, whose etcd reports its revision but provides no snapshot. */
         OUT_OF_REACH,
-        /** A file, or a snapshot of another group, that the operator has named. */
+        /** The data is a file, or a snapshot of another group, that the operator has named. */
         GIVEN
     }
 
-    /** A member as a snapshot describes it. */
+    /** Identifies a member by its name and address, as a snapshot describes it. */
     public record KnownMember(String name, Address address) {
         public static KnownMember of(Member member) {
             return new KnownMember(member.name(), member.peerUrls().get(0).host());
@@ -61,12 +61,12 @@ public record Candidate(
             return name.isEmpty() ? address.toString() : name + " at " + address;
         }
 
-        /** An address only counts if the name says nothing, because a new instance may have got it. */
+        /** Returns whether this member runs on the instance. The address only counts if the name is no instance id, because addresses are reused. */
         boolean isOn(Instance instance) {
             return InstanceId.fromName(name).map(instance.id()::equals).orElseGet(() -> instance.isAt(address));
         }
 
-        /** A DNS name that EC2 does not know may lead to any instance. */
+        /** Returns whether this member may run on any instance of the group, because it is only known by a DNS name that EC2 does not know. */
         boolean mayBeAnywhereIn(Group group) {
             return InstanceId.fromName(name).isEmpty()
                     && address.isName()
@@ -78,13 +78,14 @@ public record Candidate(
         members = List.copyOf(members);
     }
 
-    /** For other data than that of this node's member. */
+    /** Creates a candidate for data that does not belong to this node's member. */
     public Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members) {
         this(name, description, kind, version, members, false);
     }
 
     /**
-     * The data of an etcd that has reported its revision. One that etcd has found to be corrupt is never fetched.
+     * Returns the candidate for a running etcd that has reported its revision. A member that etcd has found to be corrupt is never asked for a
+     * snapshot.
      *
      * @param logsIn whether this node needs a login with a password to get a snapshot
      */
@@ -108,7 +109,10 @@ public record Candidate(
                 own);
     }
 
-    /** Whose data the etcd on an instance has. An etcd without a quorum since its start only shows its member list. */
+    /**
+     * Returns the member and cluster ids of the etcd on an instance, or empty if they are unknown. An etcd that has had no quorum since its start
+     * only shows its member list.
+     */
     public static Optional<DataDirectory.Identity> identityOn(Instance instance, Observation seen) {
         PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
         if (etcd instanceof PeerState.Serving serving) {
@@ -123,28 +127,31 @@ public record Candidate(
                 : Optional.empty();
     }
 
-    /** This node's data as its file shows it, because etcd is stopped or does not answer. */
+    /** Returns the candidate for this node's database file, which is read if etcd is stopped or does not answer. */
     public static Candidate ownDatabase(String path, DataVersion version) {
         return new Candidate(path, OWN, Kind.DATABASE, version, List.of(), true);
     }
 
-    /** This snapshot as data that was found at the URL of a group. Its members may serve on: a copy of their data does not replace them. */
+    /**
+     * Returns this snapshot as data that was found at the URL of a group. The result lists no members, because a copy of their data does not replace
+     * them, and they may continue to serve.
+     */
     public Candidate ofGroup(String group) {
         return new Candidate(name, description + " of group " + group, Kind.GIVEN, version, List.of());
     }
 
-    /** This data under a name that no snapshot of the group has, although the data may be a copy of one. */
+    /** Returns this data with a URL as its name. No snapshot of the group has that name, even if the data is a copy of one. */
     public Candidate namedBy(String url) {
         return new Candidate(url, description, kind, version, members, own);
     }
 
-    /** This data with the revision that was read from its file. */
+    /** Returns this data with the revision that was read from its file. */
     public Candidate at(long revision) {
         return new Candidate(
                 name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members, own);
     }
 
-    /** This snapshot with the recorded changes up to a revision, which was seen at that time. */
+    /** Returns this snapshot with the recorded changes up to a revision. {@code at} is the time when that revision was seen. */
     public Candidate withChanges(long revision, Optional<Instant> at) {
         Instant reached = at.filter(version.at()::isBefore).orElse(version.at());
         return new Candidate(
@@ -159,17 +166,17 @@ public record Candidate(
         return isBase() || kind == Kind.CHANGES || kind == Kind.SUSPECT;
     }
 
-    /** Whether it is the file of this node's member, and no data that was set aside. */
+    /** Returns whether this is the database file of this node's member, as opposed to data that was set aside. */
     public boolean isOwnDatabase() {
         return kind == Kind.DATABASE && own;
     }
 
-    /** Follows "because", for data that is suspect. */
+    /** Returns why this suspect data is suspect, as a clause that follows "because". */
     String whySuspect() {
         return isOnNode() ? "it was found to differ from that of the majority" : Provenance.WHY_SUSPECT;
     }
 
-    /** Whether a replay can begin with it. */
+    /** Returns whether a replay can begin with this data. */
     boolean isBase() {
         return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;
     }
@@ -178,7 +185,7 @@ public record Candidate(
         return kind == Kind.DATABASE || kind == Kind.RUNNING_MEMBER || kind == Kind.OUT_OF_REACH;
     }
 
-    /** The name of the snapshot that a replay begins with, or else its own. */
+    /** Returns the name of the snapshot that this replay begins with, or this candidate's own name if it is no replay. */
     public String baseName() {
         return kind == Kind.CHANGES ? name.substring(0, name.length() - WITH_CHANGES.length()) : name;
     }

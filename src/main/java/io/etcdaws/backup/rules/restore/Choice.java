@@ -16,18 +16,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The candidates for an intent, the best first, and what each would lose. The plan of a command, its refusal and its advice all come
- * from this list.
+ * Ranks the data that a command could use, the best first, and says what each candidate would lose. The plan of a command, its refusal and its advice
+ * all come from this ranking.
  */
 public final class Choice {
-    /** Data that can be restored, on this node or on another one. */
+    /** Pairs a usable candidate, on this node or on another one, with what its restore would lose. */
     public record Ranked(Candidate data, List<Loss> losses) {}
 
     private final DataRanking ranking;
     private final Losses losses;
     private final List<Candidate> ranked;
 
-    /** The losses of one candidate depend on all others, so they are only worked out for this one. */
+    /** Only the chosen candidate has its losses computed in advance, because the losses of one candidate depend on all others. */
     private final Optional<Ranked> chosen;
 
     private Choice(DataRanking ranking) {
@@ -53,22 +53,25 @@ public final class Choice {
         return ranked;
     }
 
-    /** The data that the command uses, unless there is a {@link #refusal}. */
+    /** Returns the data that the command uses unless there is a {@link #refusal}, or empty if the command may use no candidate. */
     public Optional<Ranked> chosen() {
         return chosen;
     }
 
-    /** Why the command must not go on, and what can be run instead. */
+    /** Returns why the command must not continue and what to run instead, or empty if it may continue. */
     public Optional<Refusal> refusal() {
         return new RefusalWriter(this, ranking, losses).find();
     }
 
-    /** The lines of the plan for some data, whose revision may only be known since it was read. */
+    /**
+     * Returns the lines of the plan that say what the data would lose. The caller passes the data, because its revision may only be known after it
+     * was read.
+     */
     public List<String> lines(Candidate data) {
         return losses.of(data).stream().map(Loss::line).toList();
     }
 
-    /** The data to advise. Suspect data comes last, unless the operator has asked for it. */
+    /** Returns the data to recommend, or empty if none is usable. Suspect data comes last, unless the operator has asked for it. */
     public Optional<Candidate> best() {
         return ranked.stream()
                 .filter(it -> !inventory().isSuspect(it) || ranking.takes(it))
@@ -78,8 +81,8 @@ public final class Choice {
     }
 
     /**
-     * The command that uses exactly this data, whatever happens to the cluster before it runs. It accepts a loss only if it would be refused
-     * without that.
+     * Returns the command that uses exactly this data, whatever happens to the cluster before it runs. The command accepts a loss only if it would be
+     * refused otherwise.
      */
     public RestoreCall commandFor(Candidate data) {
         RestoreCall again = intent().terms().again(inventory().group());
@@ -93,7 +96,7 @@ public final class Choice {
                 : accepting(again.withData(nameOf(data), Moment.LATEST), data, terms -> new Intent.Named(data, terms));
     }
 
-    /** The command for a moment, which begins with this data. */
+    /** Returns the command that asks for a moment, given the data that its restore begins with. */
     RestoreCall commandFor(Moment moment, Candidate data) {
         RestoreCall again = intent().terms().again(inventory().group());
         return accepting(
@@ -123,7 +126,10 @@ public final class Choice {
                 needsOption || (data.kind() == Kind.GIVEN && intent().terms().accept(Need.ACCEPTED_LOSS)));
     }
 
-    /** A cluster with more changes than the data, from before the group was created again. The new tag does not know it. */
+    /**
+     * Returns a cluster from before the group was created again whose snapshot has a higher revision than the data, or empty if there is none. The
+     * new group's tag does not know such a cluster.
+     */
     public Optional<ClusterId> forgottenCluster(Candidate data) {
         return inventory()
                 .all(Candidate.class)
@@ -137,8 +143,8 @@ public final class Choice {
     }
 
     /**
-     * The newest data that the nodes may give up for a restore: what its plan shows of the cluster that could still serve. Only {@code
-     * --replace} gives up more.
+     * Returns the highest revision that the nodes may give up: the one that the plan shows for the cluster that could still serve. The result is
+     * empty if no such cluster is known, or if {@code --replace} gives up more.
      */
     public Optional<RevisionLimit> limit(Candidate data) {
         Terms terms = intent().terms();
@@ -156,7 +162,10 @@ public final class Choice {
                 .map(cluster -> shownOf(cluster, data));
     }
 
-    /** The newest data that this node may give up. Its cluster may differ from that of the {@link #limit}, and may have served since the plan. */
+    /**
+     * Returns the highest revision that this node may give up, or empty if no limit applies. This node's cluster may differ from that of the
+     * {@link #limit}, and may have served since the plan was made.
+     */
     public Optional<RevisionLimit> ownLimit(Candidate data) {
         return inventory()
                 .group()
@@ -175,7 +184,7 @@ public final class Choice {
                         .reduce(1, Math::max));
     }
 
-    /** What the group's tag says about the data, so that any node can advise the same restore. Empty if only this command names it. */
+    /** Returns how the group's tag names the data, so that any node can advise the same restore, or empty if only this command can name the data. */
     public Optional<WantedData> wanted(Candidate data) {
         if (data.kind() == Kind.GIVEN
                 || inventory().isSuspect(data)
@@ -189,12 +198,12 @@ public final class Choice {
                         .map(it -> WantedData.at(it, data.version().revision()));
     }
 
-    /** Whether any instance may still have data of the old cluster, so that it could come back. */
+    /** Returns whether any instance may still have data of the old cluster, so that this cluster could come back. */
     public boolean mayRecover(Candidate data, Observation now) {
         return new NodeLosses(ranking, now).mayRecover(data);
     }
 
-    /** Why members outside the group, as they answer now, forbid the restore of some data. */
+    /** Returns the loss that forbids the restore because of the current answers of members outside the group, or empty if there is none. */
     public Optional<Loss> lossOutside(Candidate data, List<? extends Finding> now) {
         return NodeLosses.outside(
                         intent(),
@@ -204,7 +213,10 @@ public final class Choice {
                 .findFirst();
     }
 
-    /** A member that has got later changes since the plan was made, although the operator wants the latest data. */
+    /**
+     * Returns a running member that has received later changes since the plan was made, or empty if there is none or the operator wants other data
+     * than the latest.
+     */
     public Optional<Candidate> overtaking(Candidate data, Supplier<List<Candidate>> running) {
         if (!(intent() instanceof Intent.Latest)) {
             return Optional.empty();

@@ -13,7 +13,7 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts the data that an intent may mean in order: the newest cluster first, and in each cluster the highest revision. */
+/** Sorts the data that an {@link Intent} may mean: the newest cluster first, and within each cluster the highest revision first. */
 public final class DataRanking {
     private final Intent intent;
     private final Inventory inventory;
@@ -43,34 +43,37 @@ public final class DataRanking {
         return inventory;
     }
 
-    /** The ranked data, including what cannot be used. */
+    /** Returns the ranked data, including data that cannot be used. */
     List<Candidate> all() {
         return all;
     }
 
-    /** The clusters that the moment may mean, the likeliest first. */
+    /** Returns the clusters that the requested moment may mean, the likeliest first. */
     List<ClusterId> fitting() {
         return fitting;
     }
 
-    /** The snapshots that a replay can begin with. The changes lead no further from a later one in this list. */
+    /** Returns the usable snapshots that a replay can begin with, the best first. A replay from a later entry never reaches a higher revision. */
     public List<Candidate> snapshots() {
         return all.stream().filter(Candidate::isBase).filter(this::isUsable).toList();
     }
 
-    /** The snapshot that the intent means, even if it cannot be used. */
+    /** Returns the best snapshot for the request, even if it cannot be used. */
     public Optional<Candidate> firstSnapshot() {
         return all.stream().filter(Candidate::isBase).findFirst();
     }
 
-    /** The snapshot that a drill tests: the one that a restore would begin with, or else any other. */
+    /** Returns the snapshot that a drill tests: the one that a restore would begin with, or else any other. */
     public Optional<Candidate> toVerify() {
         return firstSnapshot()
                 .or(() -> all.stream().findFirst())
                 .or(() -> inventory.candidates().findFirst());
     }
 
-    /** What cannot be read, and may be later than the snapshot {@link #toVerify}. It must fail the drill, and not be passed over. */
+    /**
+     * Returns an unreadable snapshot or cluster that may be later than the snapshot {@link #toVerify}. The drill must then fail instead of skipping
+     * it.
+     */
     public Optional<Finding.Hidden> unreadableLater() {
         Optional<Candidate> verified = toVerify();
         return inventory
@@ -80,7 +83,7 @@ public final class DataRanking {
                 .findFirst();
     }
 
-    /** The first trusted snapshot after the moment. Changes before it may have expired, or were never recorded. */
+    /** Returns the first trusted snapshot after the requested moment. The changes before that snapshot may have expired, or were never recorded. */
     public Optional<Candidate> nextSnapshot() {
         return inventory
                 .all(Candidate.class)
@@ -90,8 +93,9 @@ public final class DataRanking {
     }
 
     /**
-     * For a reader of single keys, in the order in which to try them: the first snapshot, which needs the fewest changes; the next one, which
-     * still has the revision unless etcd had compacted it; and one more before, in case the first is damaged.
+     * Returns the snapshots to read single keys from, in the order in which to try them. The best snapshot before the moment needs the fewest
+     * changes. The first one after the moment still has the revision, unless etcd had compacted it. One more from before the moment is tried in case
+     * the best one is damaged.
      */
     public List<Candidate> toReadKeysFrom() {
         List<Candidate> before = all.stream().filter(Candidate::isBase).toList();
@@ -104,8 +108,8 @@ public final class DataRanking {
     }
 
     /**
-     * The snapshots whose changes are still to be read: the best one that has a description, and a better one that has none. If no snapshot of
-     * the best cluster can be used, its changes still show what is lost.
+     * Returns the snapshots whose recorded changes must still be read: the best one that has a description, and a better one that has none. If no
+     * snapshot of the best cluster can be used, that cluster's changes are read to show what is lost.
      */
     public List<Candidate> toContinue() {
         boolean standsIn = all.stream().findFirst().flatMap(inventory::flawOf).isPresent();
@@ -128,14 +132,14 @@ public final class DataRanking {
                 .toList();
     }
 
-    /** The moment up to which recorded changes are read. For data that cannot be used, the changes after an earlier snapshot stand in. */
+    /** Returns the moment up to which recorded changes are read. If the requested data cannot be used, an earlier snapshot and its changes replace it. */
     public Moment continuedUntil() {
         return intent instanceof Intent.Latest || intent instanceof Intent.AtMoment
                 ? intent.until()
                 : Moment.of(all.get(0).version());
     }
 
-    /** For the latest data: whether the changes up to their last file may be better than all that runs or lies on a disk. */
+    /** Returns whether a restore of the latest data must read the changes up to their last file, because they may be newer than all data on the nodes. */
     public boolean needsChanges(Candidate snapshot, Optional<ChangeFile> last) {
         Candidate replayed = last.map(it -> snapshot.withChanges(it.last(), Optional.empty()))
                 .orElse(snapshot);
@@ -150,7 +154,7 @@ public final class DataRanking {
                 || (intent instanceof Intent.AtMoment && intent.until().exact());
     }
 
-    /** Whether the command may use this data. Other data is only advised. */
+    /** Returns whether the command may use this data. Other data is only recommended. */
     boolean takes(Candidate data) {
         if (intent instanceof Intent.Named named) {
             return data.name().equals(named.data().name()) && data.kind() != Kind.OUT_OF_REACH;
@@ -163,7 +167,10 @@ public final class DataRanking {
         };
     }
 
-    /** After a failure in the store or in a replay, any other replay would be advised with the command that has just failed. */
+    /**
+     * Returns whether the data can be used. After a failure of the store or of a replay, no replay is usable, because the advice for it would be the
+     * command that has just failed.
+     */
     boolean isUsable(Candidate data) {
         return inventory.flawOf(data).isEmpty() && !(data.kind() == Kind.CHANGES && hasStoreFailed());
     }
@@ -214,7 +221,10 @@ public final class DataRanking {
         };
     }
 
-    /** The state before a restore is the latest again only if that restore was cancelled, or if its node is gone before it has finished. */
+    /**
+     * Returns whether the snapshot that was saved before a restore may be the latest data again. That is only so if the restore was cancelled, or if
+     * its node was lost before it finished.
+     */
     private boolean hasSurvived(Candidate data) {
         return inventory.group().stream()
                 .anyMatch(seen -> seen.tag().stream()
@@ -226,7 +236,7 @@ public final class DataRanking {
                                                 .isPresent()));
     }
 
-    /** Among data with the same revision, the lowest number wins. */
+    /** Returns the rank among data with the same revision. The lowest number wins. */
     private int preference(Candidate data) {
         return switch (inventory.baseOf(data).kind()) {
             case SNAPSHOT, BEFORE_RESTORE, CHANGES, GIVEN -> data.kind() == Kind.CHANGES ? 1 : 0;
@@ -237,7 +247,7 @@ public final class DataRanking {
         };
     }
 
-    /** The tag orders the clusters that it knows, and the time of their last data orders the others. */
+    /** Sorts the newer data first. The group's tag orders the clusters that it knows, and the time of their last data orders the others. */
     private int compare(DataVersion one, DataVersion other) {
         if (one.cluster().isPresent() && one.cluster().equals(other.cluster()) && lastSeen.containsKey(one.cluster())) {
             return Long.compare(other.revision(), one.revision());
@@ -253,7 +263,10 @@ public final class DataRanking {
         return data.cluster().isEmpty() ? data.at() : lastSeen.getOrDefault(data.cluster(), data.at());
     }
 
-    /** In a group without a tag, a new node can begin a cluster that never gets a write. Its files are recent, but it has replaced nothing. */
+    /**
+     * Returns whether this is a node's data of a cluster that never got a write. In a group without a tag, a new node can start such a cluster. Its
+     * files are recent, but it has replaced nothing.
+     */
     private boolean isUnused(Candidate data) {
         return !data.isStored()
                 && !data.version().isKnownTo(inventory.tag())

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Files that were deleted or overwritten without a pause, near the time of a known loss. A tool that empties a bucket begins with the oldest
- * files, which pruning might have deleted, too. Only the series shows that they belong to the loss.
+ * Describes a period near a known loss in which files were deleted or overwritten without a pause. A tool that empties a bucket begins with the
+ * oldest files, which pruning might have deleted, too. Only the unbroken series shows that they belong to the loss.
  *
- * @param loss when a file ended that pruning never deletes
+ * @param loss when a file that pruning never deletes was deleted or overwritten
  */
 public record DeletionSeries(Instant loss, Instant began, Instant ended) {
-    /** Under the heaviest writes, pruning runs once a minute. */
+    /** A longer pause ends a series. Pruning runs at most once a minute, even under the heaviest writes. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
 
-    /** The first series among some files that belongs to the same incident as a loss. */
+    /** Returns the first series among the files that belongs to the same incident as the loss, or empty if there is none. */
     public static Optional<DeletionSeries> near(Instant loss, List<FileVersion> files) {
         return endsNear(loss, files).min(Comparator.naturalOrder()).map(it -> new DeletionSeries(loss, it, it));
     }
@@ -27,7 +27,7 @@ public record DeletionSeries(Instant loss, Instant began, Instant ended) {
         return files.stream().flatMap(it -> it.ended().stream()).filter(it -> SnapshotLoss.isOneIncident(it, loss));
     }
 
-    /** Extends it to earlier times, as far as these files allow. */
+    /** Returns this series extended to earlier times, as far as the files were deleted or overwritten without a pause. */
     public DeletionSeries extendedBy(List<FileVersion> files) {
         Instant first = endsNear(loss, files)
                 .filter(began::isAfter)

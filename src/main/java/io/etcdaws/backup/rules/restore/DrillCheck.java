@@ -10,7 +10,7 @@ import java.util.Optional;
  * Decides whether restored keys are those of the cluster. The member that saved a snapshot always agrees with it, even if its data is wrong.
  * So another member must confirm it.
  *
- * @param savedBy empty if the snapshot does not say
+ * @param savedBy the member that saved the snapshot, or empty if the snapshot does not say
  */
 public record DrillCheck(ClusterView view, Optional<MemberId> savedBy) {
     public enum Result {
@@ -19,14 +19,17 @@ public record DrillCheck(ClusterView view, Optional<MemberId> savedBy) {
         NOT_COMPARED
     }
 
-    /** The voters to ask. A single one has nobody to confirm it. */
+    /** Returns the voters to compare with: all except the member that saved the snapshot. In a cluster with a single voter, that voter is asked. */
     public List<Member> witnesses() {
         return view.voters().stream()
                 .filter(voter -> isAlone() || !savedBy.equals(Optional.of(voter.id())))
                 .toList();
     }
 
-    /** One witness with other keys may be the damaged one, so the member that saved counts against it. */
+    /**
+     * Returns the verdict from the voters' answers. The member that saved the snapshot counts as agreeing, because a single voter with other keys may
+     * be the damaged one.
+     */
     public Result of(int agreeing, int differing) {
         int votes = agreeing + (savedBy.isPresent() && !isAlone() ? 1 : 0);
         if (votes > differing && votes >= (isAlone() ? 1 : 2)) {

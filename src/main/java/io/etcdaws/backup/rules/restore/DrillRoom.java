@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-/** How much free space a drill needs for a database of this size. It has the database twice at a time. */
+/** Computes the free space that a drill needs for a database of this size. A drill holds two copies of the database at a time. */
 public record DrillRoom(long size) {
 
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
@@ -10,7 +10,10 @@ public record DrillRoom(long size) {
         return 2 * size + SPARE_BYTES;
     }
 
-    /** etcd must still be able to defragment its database, or to receive one from the leader. */
+    /**
+     * Returns the free space that a drill needs on etcd's disk, where etcd must still be able to defragment its database or receive one from the
+     * leader.
+     */
     public long onEtcdsDisk() {
         return onAnotherDisk() + size * 10 / 9 + FOR_ETCDS_LOG;
     }

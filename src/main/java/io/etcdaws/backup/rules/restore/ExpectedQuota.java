@@ -10,11 +10,14 @@ import java.util.OptionalLong;
 /**
  * Decides whether a restored database leaves room for writes.
  *
- * @param origin where the number is from, for people
+ * @param origin where the number comes from, as messages show it
  */
 public record ExpectedQuota(long bytes, String origin) {
 
-    /** A new node may have the quota of the lost cluster or etcd's default, so the smaller one counts if its own is not known. */
+    /**
+     * Returns the group's quota if it is known. Otherwise it returns the smaller of the lost cluster's quota and etcd's default, because a new node
+     * may have either.
+     */
     public static ExpectedQuota of(Optional<Quota> ofGroup, OptionalLong ofSnapshot) {
         if (ofGroup.isPresent()) {
             return new ExpectedQuota(ofGroup.get().bytes(), "the quota in this group");
@@ -24,12 +27,12 @@ public record ExpectedQuota(long bytes, String origin) {
                 : new ExpectedQuota(Quota.DEFAULT.bytes(), "etcd's default quota");
     }
 
-    /** Whether a database of this size takes more than 80 % of it. */
+    /** Returns whether a database of this size takes more than 80 % of the quota. */
     public boolean isTightFor(long size) {
         return size > bytes - bytes / 5;
     }
 
-    /** The line for the plan; empty if there is room. */
+    /** Returns the plan's warning about the quota, or empty if the database leaves enough room. */
     public Optional<String> warning(long size) {
         if (!isTightFor(size)) {
             return Optional.empty();

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** One entry of an {@link Inventory}. */
+/** A finding is one entry of an {@link Inventory}: data that exists, or a fact that affects the choice of data. */
 public sealed interface Finding
         permits Candidate,
                 Finding.LostFilesCheck,
@@ -31,12 +31,12 @@ public sealed interface Finding
                 Finding.Terminated {
 
     /**
-     * How far the recorded changes lead from a snapshot.
+     * Says how far the recorded changes lead from a snapshot.
      *
-     * @param revision that of the snapshot if no change follows it
+     * @param revision the last revision that the changes reach, or the snapshot's revision if no change follows it
      * @param stop why they end there, although later changes were made
      * @param losesRecorded whether those later changes were recorded, so that they may still be found or repaired
-     * @param suspect the marks on these revisions
+     * @param suspect the marks that declare some of these revisions suspect
      */
     record Continuation(
             Candidate snapshot,
@@ -58,13 +58,13 @@ public sealed interface Finding
     /** The candidate of this name cannot be used. If it is a snapshot, neither can a replay that begins with it. */
     record Flaw(String name, Kind kind, Problem why) implements Finding {
         public enum Kind {
-            /** A snapshot has only its description. In a copy of a backup, the data can arrive hours later. */
+            /** The snapshot has a description, but no data. In a copy of a backup, the data can arrive hours later. */
             MISSING,
-            /** Other data with the same revision can stand in. */
+            /** The data is damaged. Other data with the same revision can replace it. */
             DAMAGED,
             /** The check of a database on this node could not run. Only its revision is known. */
             UNCHECKED,
-            /** The cause may be this machine or the store, so no other data is tried. */
+            /** Fetching or using the data has failed. The cause may be this machine or the store, so no other data is tried. */
             FAILED
         }
     }
@@ -72,15 +72,15 @@ public sealed interface Finding
     /** The data of this name, which a node has, was found to differ from that of a majority. It is only used if it is named. */
     record Differs(String name) implements Finding {}
 
-    /** The replay of this name contradicts its recorded hash. */
+    /** The keys after the replay of this name do not match the recorded hash. */
     record OtherKeys(String name) implements Finding {}
 
     /**
-     * A snapshot of which only the name is known, or all snapshots of a cluster that cannot be listed.
+     * Stands for a snapshot of which only the name is known, or for all snapshots of a cluster that cannot be listed.
      *
-     * @param why continues "etcd-aws"
+     * @param why the reason, as the rest of a sentence that begins with "etcd-aws"
      * @param isError whether a file is there, but cannot be read
-     * @param dataUrl of the snapshot's data file, if it has one
+     * @param dataUrl the URL of the snapshot's data file, if it has one
      */
     record Hidden(ClusterId cluster, Optional<SnapshotId> id, String why, boolean isError, Optional<String> dataUrl)
             implements Finding {
@@ -89,22 +89,25 @@ public sealed interface Finding
         }
     }
 
-    /** A place that may have any data, such as a bucket that does not answer. The reason continues "etcd-aws". */
+    /**
+     * A place that may hold any data could not be examined, such as a bucket that does not answer. {@code why} is the rest of a sentence that begins
+     * with "etcd-aws".
+     */
     record Unexamined(String why) implements Finding {}
 
-    /** What the versions of the bucket say about files that were deleted or overwritten. */
+    /** Holds the result of searching the bucket's versions for files that were deleted or overwritten. */
     record LostFilesCheck(CheckResult<BackupLoss> result) implements Finding {}
 
-    /** The store has not handed out all that it has, so a later command may find better data. Other findings say what is missing. */
+    /** The store has failed to deliver some of its files, so a later command may find better data. Other findings say what is missing. */
     record StoreFault() implements Finding {}
 
-    /** Something that cannot be used, but hides no newer data. */
+    /** Some data was skipped because it cannot be used, but it hides no newer data. */
     record Skipped(String why) implements Finding {}
 
-    /** A state that the recorded changes show a cluster to have had. */
+    /** The recorded changes show that a cluster has had this revision. */
     record Recorded(DataVersion version) implements Finding {}
 
-    /** A member that AWS does not list in the group, with the revision that it reports. */
+    /** A member exists at an address that AWS does not list in the group. {@code revision} is empty if the member reports none. */
     record Outsider(ClusterId cluster, Address address, OptionalLong revision) implements Finding {}
 
     /** EC2 reports so many instances of a cluster's members as terminated that it can never have a quorum again. */

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * group's tag, which a restore from a URL does not read.
  */
 record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst) {
-    /** The likeliest first; empty for the latest data, and for a revision that no cluster can have had. */
+    /**
+     * Returns the clusters that the moment may mean, the likeliest first. The list is empty for the latest data, and for a revision that no cluster
+     * can have had.
+     */
     List<ClusterId> of(Moment moment) {
         if (moment.leavesClusterOpen()) {
             return withRevision(moment.revision().orElseThrow());
@@ -29,7 +32,10 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
         return Stream.concat(moment.cluster().stream(), successors).distinct().toList();
     }
 
-    /** The newest cluster that began below the revision may have reached it unrecorded. An older one counts if it is known to have. */
+    /**
+     * Returns the clusters that may have had the revision. The newest cluster that began below it may have reached it unrecorded. An older cluster
+     * counts only if it is known to have reached it.
+     */
     private List<ClusterId> withRevision(long revision) {
         List<DataVersion> known = versions().sorted(newestFirst).toList();
         List<ClusterId> begun = known.stream()
@@ -58,7 +64,7 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
         return Stream.concat(reached, unknown).distinct().toList();
     }
 
-    /** For a time that only stands for the last snapshot before it: the clusters that may have followed that snapshot by then. */
+    /** Returns the clusters that may have followed the last snapshot before the requested time. It applies if that snapshot stands in for the time. */
     private Stream<ClusterId> mayHaveServedAt(Moment moment) {
         ClusterId cluster = moment.cluster().orElseThrow();
         Instant time = moment.time().orElseThrow();
@@ -93,7 +99,7 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
         return inventory.all(Candidate.class).filter(Candidate::isStored).map(Candidate::version);
     }
 
-    /** A node's data that has never had a write is no sign of a cluster that somebody could mean. */
+    /** Returns the known revisions of all clusters. A node's data that has never had a write is left out, because nobody could mean its cluster. */
     private Stream<DataVersion> versions() {
         return Stream.concat(
                 inventory

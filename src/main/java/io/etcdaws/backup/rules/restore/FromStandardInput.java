@@ -3,7 +3,10 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.model.advice.ShellCommand;
 import java.util.List;
 
-/** A command whose file the operator's shell opens. A restore cannot ask then, so it has {@code --yes}. */
+/**
+ * Builds a command line in which the operator's shell opens the file as standard input. A restore cannot ask for confirmation then, so it gets
+ * {@code --yes}.
+ */
 public record FromStandardInput(RestoreCall call, String file) implements ShellCommand {
     @Override
     public List<String> words() {

@@ -1,33 +1,33 @@
 package io.etcdaws.backup.rules.restore;
 
-/** Which data a command is to use. */
+/** Says which data a command is to use. */
 public sealed interface Intent {
 
     Terms terms();
 
-    /** No data may be later than this. */
+    /** Returns the latest moment that the data may have. */
     default Moment until() {
         return Moment.LATEST;
     }
 
-    /** The newest data of the nodes and the backup. */
+    /** Asks for the newest data on the nodes or in the backup. */
     record Latest(Terms terms) implements Intent {}
 
-    /** The last snapshot of a cluster that serves. The changes after it have the mistake. */
+    /** Asks for the last snapshot of a cluster that serves. The changes after that snapshot are left out, because they contain the mistake to undo. */
     record LastSnapshot(Terms terms) implements Intent {}
 
-    /** The data at a revision, or at a time whose revision is known. */
+    /** Asks for the data at a revision, or at a time whose revision is known. */
     record AtMoment(Moment until, Terms terms) implements Intent {}
 
-    /** A snapshot, the data of a node, or a file. */
+    /** Asks for a named snapshot, the data of a named node, or a file. */
     record Named(Candidate data, Terms terms) implements Intent {}
 
-    /** A plain {@code restore latest --yes}. It loses nothing, or is refused. */
+    /** Returns the intent of a plain {@code restore latest --yes}, which either loses nothing or is refused. */
     static Intent plainLatest() {
         return new Latest(Terms.unattended(RestoreCall.of(RestoreCall.LATEST)));
     }
 
-    /** The intent of a command that names no data, but {@code latest} or the URL of a backup. */
+    /** Returns the intent of a command whose source is {@code latest} or the URL of a backup. */
     static Intent of(Moment until, Terms terms) {
         if (!until.isLatest()) {
             return new AtMoment(until, terms);
@@ -35,7 +35,7 @@ public sealed interface Intent {
         return terms.goesBack() ? new LastSnapshot(terms) : new Latest(terms);
     }
 
-    /** For a reader of the backup that needs the snapshots for a moment. */
+    /** Returns the intent with which a reader of the backup finds the snapshots for a moment. */
     static Intent at(Moment until) {
         return new AtMoment(until, plainLatest().terms());
     }

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All that is known about the data of a group: what exists, and what could not be read. It may have many thousand findings. */
+/** Holds all that is known about the data of a group: what exists, and what could not be read. It may have many thousand findings. */
 public final class Inventory {
     private final Optional<String> location;
     private final Optional<Observation> group;
@@ -25,7 +25,7 @@ public final class Inventory {
     private final Map<String, Finding.Flaw> flaws = new HashMap<>();
     private final Map<String, Finding.Continuation> continuations = new HashMap<>();
 
-    /** Of equal candidates, the first is preferred. */
+    /** Creates an inventory. Among equal candidates, the one that comes first in {@code findings} is preferred. */
     public Inventory(Optional<String> location, Optional<Observation> group, List<Finding> findings) {
         this.location = location;
         this.group = group;
@@ -36,12 +36,12 @@ public final class Inventory {
                 .forEach(it -> continuations.putIfAbsent(it.snapshot().name(), it));
     }
 
-    /** The URL of the backup; empty if there is none. */
+    /** Returns the URL of the backup, or empty if there is no backup. */
     public Optional<String> location() {
         return location;
     }
 
-    /** Empty for a backup that is read elsewhere. */
+    /** Returns the observation of the group, or empty if the backup is read without its group. */
     public Optional<Observation> group() {
         return group;
     }
@@ -55,7 +55,7 @@ public final class Inventory {
                 location, group, Stream.concat(findings.stream(), more.stream()).toList());
     }
 
-    /** With a snapshot whose description was made from its data. */
+    /** Returns this inventory with a snapshot whose description was rebuilt from its data, in place of the finding that hid the snapshot. */
     public Inventory withRecovered(Candidate snapshot) {
         Predicate<Finding> isItsName = finding -> finding instanceof Finding.Hidden it
                 && it.id().map(SnapshotId::toString).equals(Optional.of(snapshot.name()));
@@ -74,18 +74,18 @@ public final class Inventory {
         return group.flatMap(Observation::tag);
     }
 
-    /** All data that was found, and the replays that are known to be possible. */
+    /** Returns all data that was found, and the replays that are known to be possible. */
     Stream<Candidate> candidates() {
         return Stream.concat(
                 all(Candidate.class), all(Finding.Continuation.class).flatMap(Finding.Continuation::replays));
     }
 
-    /** Why some data cannot be used. */
+    /** Returns why the data cannot be used, or empty if no flaw is known. */
     Optional<Finding.Flaw> flawOf(Candidate data) {
         return Optional.ofNullable(flaws.getOrDefault(data.name(), flaws.get(data.baseName())));
     }
 
-    /** Whether the data may have wrong values, because a majority has had other data than its member. */
+    /** Returns whether the data may have wrong values, because its member differed from the majority. */
     boolean isSuspect(Candidate data) {
         return data.kind() == Candidate.Kind.SUSPECT || differs(data);
     }
@@ -95,17 +95,17 @@ public final class Inventory {
                 && all(Finding.Differs.class).anyMatch(it -> it.name().equals(data.name()));
     }
 
-    /** The changes after a snapshot, or those of a replay. */
+    /** Returns how far the recorded changes lead from a snapshot, or from the snapshot of a replay. The result is empty if they were not read. */
     Optional<Finding.Continuation> continuationOf(Candidate data) {
         return Optional.ofNullable(continuations.get(data.baseName()));
     }
 
-    /** The snapshot that a replay begins with; any other data is its own base. */
+    /** Returns the snapshot that a replay begins with, or the data itself if it is no replay. */
     Candidate baseOf(Candidate data) {
         return continuationOf(data).map(Finding.Continuation::snapshot).orElse(data);
     }
 
-    /** The first reason why data may exist that is not among the candidates. It continues "etcd-aws". */
+    /** Returns the first reason why data may exist that is not among the candidates, as the rest of a sentence that begins with "etcd-aws". */
     Optional<String> whyIncomplete() {
         return Stream.concat(
                         all(Finding.Unexamined.class).map(Finding.Unexamined::why),
@@ -117,7 +117,7 @@ public final class Inventory {
         return byKind.containsKey(Finding.StoreFault.class);
     }
 
-    /** Whether the store or this machine has failed, so that a later command may find better data. */
+    /** Returns whether the store or this machine has failed, so that a later command may find better data. */
     boolean hasFault() {
         return hasStoreFault()
                 || byKind.containsKey(Finding.Unexamined.class)
@@ -128,7 +128,7 @@ public final class Inventory {
         return candidates().mapToLong(it -> it.version().revision()).max().orElse(0);
     }
 
-    /** The data that has the latest member lists of a cluster: its newest snapshot, and all that runs. */
+    /** Returns the data that has the latest member lists of a cluster: its newest snapshot, and all its data on the nodes. */
     public List<Candidate> listing(ClusterId cluster) {
         List<Candidate> same =
                 all(Candidate.class).filter(it -> it.version().isOf(cluster)).toList();
@@ -139,7 +139,7 @@ public final class Inventory {
                 .toList();
     }
 
-    /** Whether a node has later data than this snapshot, and shows its members. A snapshot after a restore lists only the first member. */
+    /** Returns whether a node has later data than this snapshot, and shows its members. A snapshot after a restore lists only the first member. */
     public boolean hasLaterMembersThan(Candidate data) {
         return data.isStored()
                 && all(Candidate.class)
@@ -151,7 +151,7 @@ public final class Inventory {
                         .anyMatch(it -> it.version().revision() > data.version().revision());
     }
 
-    /** The cluster of the group's data that came last. */
+    /** Returns the group's most recent cluster among the candidates. Files and snapshots of other groups do not count. */
     public Optional<ClusterId> newestCluster() {
         return DataVersion.newestCluster(
                 candidates()

@@ -3,26 +3,26 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.model.advice.Fix;
 
 /**
- * Something that is lost, or may be lost, if a candidate is used.
+ * Describes something that is lost, or may be lost, if a candidate is used.
  *
- * @param text for a refusal, and for a plan
+ * @param text the description that a refusal or a plan shows
  * @param remedy how to avoid the loss; a plan shows it only if the loss needs no consent
  */
 public record Loss(Need need, String text, Fix remedy) {
-    /** What a command needs to go on despite a loss. {@link Terms#accept} says which options give it. */
+    /** Says which consent a command needs to continue despite a loss. {@link Terms#accept} says which options give that consent. */
     public enum Need {
-        /** The plan only names the loss. */
+        /** No consent is needed. The plan only names the loss. */
         NOTHING,
-        /** The operator has read the plan. */
+        /** The operator must have read the plan, or must accept the loss with an option. */
         CONFIRMATION,
-        /** The operator gives up a cluster that may serve out of this node's sight. */
+        /** The operator must give up a cluster that may still serve where this node cannot reach it. */
         SILENT_MAJORITY,
-        /** The operator gives up the data of nodes that hang. */
+        /** The operator must give up the data of nodes that hang. */
         HUNG_NODES,
         ACCEPTED_LOSS,
         /** No option helps, because this is not the data that is asked for. */
         OTHER_DATA,
-        /** No option helps, because the data that is asked for is damaged, or has failed. */
+        /** No option helps, because the requested data is damaged or could not be read. */
         USABLE_DATA
     }
 
@@ -34,7 +34,7 @@ public record Loss(Need need, String text, Fix remedy) {
         return new Loss(Need.NOTHING, text);
     }
 
-    /** This loss as a line of a plan. */
+    /** Returns this loss as a line of a plan. */
     public String line() {
         Fix sentence = Fix.of(Character.toUpperCase(text.charAt(0)) + text.substring(1));
         return (need == Need.NOTHING ? sentence.then(remedy) : sentence).toString();

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Says what a candidate would lose, and what a command needs to go on nevertheless. {@link NodeLosses} adds what the nodes would lose. */
+/** Says what a candidate would lose, and which consent a command needs to continue anyway. {@link NodeLosses} adds what the nodes would lose. */
 final class Losses {
-    /** The cause may be a store that did not answer once. The data that is offered instead has fewer writes. */
+    /** Advises running the command again, because the store may have failed only once, and the data that is offered instead has fewer writes. */
     private static final Fix TRY_AGAIN = Fix.of(Wording.of(Rerun.after("correct that, and ")));
 
     private final DataRanking ranking;
@@ -60,7 +60,7 @@ final class Losses {
                 .toList();
     }
 
-    /** Whoever wants the latest data must accept each loss. Whoever wants older data is only told. */
+    /** Returns {@code need} if the operator wants the latest data. An operator who asks for older data is only told about the loss. */
     static Need unlessDeliberate(Intent intent, Need need) {
         return intent instanceof Intent.Latest ? need : Need.NOTHING;
     }
@@ -69,7 +69,7 @@ final class Losses {
         return inventory.group().isEmpty();
     }
 
-    /** Data that cannot be used costs only its users and roles if other data leads as far. */
+    /** Returns the losses that come from unusable data. If other data reaches the same revision, only later users and roles are lost. */
     private Stream<Loss> unusable(Candidate data) {
         Candidate base = inventory.baseOf(data);
         Map<Finding.Flaw, Loss> losses = new LinkedHashMap<>();
@@ -127,7 +127,10 @@ final class Losses {
                 toTry(hidden));
     }
 
-    /** A data file lacks the recorded changes, so it is no answer to a fault of the store. */
+    /**
+     * Returns the advice to try the data file of a hidden snapshot. There is none while the store has a fault, because a data file lacks the recorded
+     * changes.
+     */
     Fix toTry(Finding.Hidden hidden) {
         if (inventory.hasStoreFault()) {
             return Fix.NONE;
@@ -162,7 +165,10 @@ final class Losses {
                 inventory.all(Finding.Skipped.class).map(it -> Loss.note(it.why())));
     }
 
-    /** A cluster that came after the data, and whose snapshots are not in the store. One that cannot be listed is reported as such. */
+    /**
+     * Returns the loss of a later cluster whose snapshots are not in the store. A cluster that cannot be listed is reported by {@link #hidden}
+     * instead.
+     */
     private Optional<Loss> laterCluster(Candidate data) {
         if (intent instanceof Intent.Named
                 || data.version().cluster().isEmpty()
@@ -187,8 +193,9 @@ final class Losses {
     }
 
     /**
-     * The cluster of an interrupted restore has not served, and one that is forming may have. The tag does not say whether its cluster came
-     * after one of an earlier group of this name. Its list of replaced clusters also has some that never existed.
+     * Returns the loss of the cluster that the group's tag names, if it has no snapshot. The cluster of an interrupted restore has not served, and
+     * one that is forming may have. The tag does not say whether its cluster came after one of an earlier group of this name. The tag's list of
+     * replaced clusters also has some that never existed.
      */
     private Optional<Loss> laterTag(DataVersion data) {
         return inventory
@@ -219,7 +226,7 @@ final class Losses {
                         : Fix.of("check snapshot.location, and put that cluster's snapshots back"));
     }
 
-    /** What speaks against the data itself. */
+    /** Returns the reasons to doubt the data itself. */
     private Stream<Loss> doubts(Candidate data) {
         List<Loss> doubts = new ArrayList<>();
         intent.until().warning().map(Loss::note).ifPresent(doubts::add);
@@ -254,7 +261,7 @@ final class Losses {
                                 + " is suspect, because " + it.whySuspect() + ". It is only used if you name it"));
     }
 
-    /** Where the recorded changes end too early, and which of them are suspect. */
+    /** Returns the losses from recorded changes that end too early or are suspect. */
     private Stream<Loss> changes(Candidate data) {
         Optional<Finding.Continuation> changes = inventory
                 .continuationOf(data)
@@ -286,7 +293,7 @@ final class Losses {
         return Stream.concat(end.stream(), suspect);
     }
 
-    /** The marks on the revisions that a replay adds. */
+    /** Returns the marks of suspect changes among the revisions that a replay adds. */
     List<ChangeFile> suspectIn(Candidate data) {
         return inventory.continuationOf(data).filter(any -> data.kind() == Kind.CHANGES).stream()
                 .flatMap(it -> it.suspect().stream())
@@ -301,7 +308,10 @@ final class Losses {
         return inventory.all(Finding.LostFilesCheck.class).flatMap(it -> lossShownBy(it.result(), data).stream());
     }
 
-    /** A search that could not run needs the same consent as the loss that it might have found. */
+    /**
+     * Returns the loss that a search for deleted files shows. A search that could not run needs the same consent as the loss that it might have
+     * found.
+     */
     private static Optional<Loss> lossShownBy(CheckResult<BackupLoss> search, Candidate data) {
         if (search instanceof CheckResult.CouldNotRun<BackupLoss> unknown) {
             return Optional.of(new Loss(
@@ -315,7 +325,7 @@ final class Losses {
                 .map(it -> new Loss(Need.CONFIRMATION, "the newest files of the backup are lost"));
     }
 
-    /** The newer data that the restored cluster replaces: all that runs or lies on a disk, and the latest in the store. */
+    /** Returns notes on the newer data that the restored cluster replaces: the data on the nodes, and the latest data in the store. */
     private Stream<Loss> replaced(Candidate data) {
         if (isElsewhere()) {
             return Stream.empty();

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The point in a cluster's history that an operator asks for: a time, a revision, or neither for the end. A time selects data only after
- * {@code MomentProof} has found its revision.
+ * Names the point in a cluster's history that an operator asks for: a time, a revision, or neither for the latest data. A time selects data only
+ * after {@code MomentProof} has found its revision.
  *
- * @param cluster the one that served at the time, or that the operator has named with the revision
+ * @param cluster the cluster that served at the time, or that the operator has named with the revision
  * @param later the snapshots that were saved after the time. One with the same revision may have other users
  * @param exact false if the revision is only that of the last snapshot before the time
  */
@@ -42,12 +42,12 @@ public record Moment(
         return new Moment(Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), true);
     }
 
-    /** The last data of a cluster. No option names it. */
+    /** Returns the moment of a cluster's last data. No command-line option can name this moment. */
     public static Moment endOf(ClusterId cluster) {
         return new Moment(Optional.empty(), OptionalLong.empty(), Optional.of(cluster), Set.of(), true);
     }
 
-    /** The moment to advise for some data. It names the cluster, because another one with the same revision may appear later. */
+    /** Returns the moment that advice uses for the data. It names the cluster, because another cluster with the same revision may appear later. */
     public static Moment of(DataVersion data) {
         return new Moment(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), true);
     }
@@ -56,7 +56,7 @@ public record Moment(
         return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true);
     }
 
-    /** What the plan must say if the data is not that of the time itself. */
+    /** Returns the plan's warning if the last snapshot before the time stands in for the time itself, or empty otherwise. */
     public Optional<String> warning() {
         return time.filter(any -> !exact)
                 .map(it -> "its cluster has no recorded changes, so this is the last snapshot before " + it
@@ -67,12 +67,12 @@ public record Moment(
         return equals(LATEST);
     }
 
-    /** Whether it is a revision that any cluster may have. */
+    /** Returns whether this moment is a revision without a cluster, so that it may mean any cluster. */
     public boolean leavesClusterOpen() {
         return revision.isPresent() && cluster.isEmpty();
     }
 
-    /** Whether a revision belongs to the state of this moment. */
+    /** Returns whether a revision is at or before this moment. */
     public boolean includes(long other) {
         if (time.isPresent() && revision.isEmpty()) {
             throw new IllegalStateException("the revision of " + time.get() + " is not proven");
@@ -80,7 +80,7 @@ public record Moment(
         return other <= revision.orElse(Long.MAX_VALUE);
     }
 
-    /** Whether changes that end at this revision fall short of it. */
+    /** Returns whether this moment's revision is higher than {@code reached}. */
     public boolean isBeyond(long reached) {
         return reached < revision.orElse(0);
     }
@@ -89,7 +89,7 @@ public record Moment(
         return includesKeysOf(data) && !later.contains(data);
     }
 
-    /** A replay may end with the same revision and time as a later snapshot. */
+    /** Returns whether the data is at or before this moment. A replay counts even if it ends with the same revision and time as a later snapshot. */
     boolean includes(Candidate data) {
         return data.kind() == Candidate.Kind.CHANGES ? includesKeysOf(data.version()) : includes(data.version());
     }
@@ -100,12 +100,12 @@ public record Moment(
                 && cluster.stream().allMatch(data::isOf);
     }
 
-    /** As the operator types it, after a space; empty for the latest. */
+    /** Returns this moment as a command-line option with a leading space, or an empty string for the latest data. */
     public String asOption() {
         return words().stream().map(word -> " " + word).collect(Collectors.joining());
     }
 
-    /** The option and its value. */
+    /** Returns the command-line option and its value, or an empty list for the latest data. */
     public List<String> words() {
         if (time.isPresent()) {
             return List.of("--at", time.get().toString());

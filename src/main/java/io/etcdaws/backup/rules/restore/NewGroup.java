@@ -18,21 +18,21 @@ import java.util.Optional;
 public final class NewGroup {
     private NewGroup() {}
 
-    /** What a node does about the first restore. */
+    /** Says what a node does about the first restore. */
     public enum Action {
-        /** The group is not new. */
+        /** The node restores nothing, because the group is not new. */
         SKIP,
         WAIT,
-        /** It finishes an interrupted restore, or begins one unless there is an {@link NewGroup#objection objection}. */
+        /** The node finishes an interrupted restore, or begins one unless there is an {@link NewGroup#objection objection}. */
         RESTORE
     }
 
     public record Step(Action action, String why) {}
 
-    /** What the group's own store shows of its past. */
+    /** Says what the group's own store shows about the group's past. */
     public enum Trace {
         NONE,
-        /** The mark that is written before the restored data can serve. */
+        /** The store has the mark that a first restore writes before its data can serve. */
         MARK,
         BACKUP
     }
@@ -51,7 +51,7 @@ public final class NewGroup {
                 .orElseGet(() -> new Step(Action.RESTORE, "the group has no cluster, and this is its first instance"));
     }
 
-    /** Why the restore must not begin, and the way on. */
+    /** Returns why the first restore must not begin and what to do instead, or empty if it may begin. */
     public static Optional<Problem> objection(Observation seen, Trace trace, String source) {
         String refusal = source + " is only used for a new group, but ";
         if (trace == Trace.BACKUP) {
@@ -67,7 +67,10 @@ public final class NewGroup {
         return Fix.of("restore it nevertheless, and lose any later writes", RestoreCall.of(source));
     }
 
-    /** An unfinished restore that replaces nothing is the first one. Its data cannot have served without the mark. */
+    /**
+     * Returns why the group is not new, or empty if it is. An unfinished restore that replaces no cluster leaves the group new, because its data
+     * cannot have served without the mark in the store.
+     */
     static Optional<String> whyNotNew(Observation seen) {
         Optional<ClusterTag> tag =
                 seen.tag().filter(it -> it.restore().isEmpty() || !it.replaced().isEmpty());
@@ -80,7 +83,7 @@ public final class NewGroup {
                 : Optional.empty();
     }
 
-    /** The order of the instances only saves work: of two restores, only one can finish. */
+    /** Returns why this node must wait, or empty if it is its turn to restore. The turns only save work, because only one of two restores can finish. */
     private static Optional<String> whyNotHere(Observation seen) {
         Group group = seen.group();
         List<Instance> expected = group.expected();

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 
 /** Says which data of the nodes a candidate may lose, because this node cannot read or fetch it. */
 public record NodeLosses(DataRanking ranking, Observation seen) {
-    /** Why most nodes must answer first. Without {@code --replace}, a restore that goes on still ends if their cluster serves. */
+    /**
+     * Returns the loss that applies while most nodes do not answer. Without {@code --replace}, a restore that continues still ends if their cluster
+     * serves.
+     */
     public static Optional<Loss> silentMajority(Observation seen) {
         return Restoring.whyMostAreUnclear(seen)
                 .map(why -> new Loss(
@@ -62,7 +65,10 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                 .map(it -> new Loss(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
     }
 
-    /** Only etcd's log says which cluster a database is of. Each restore raises the revision, so a higher one suggests later changes. */
+    /**
+     * Returns the loss of a database whose cluster is unknown, which only etcd's log could tell. Each restore raises the revision, so a higher
+     * revision suggests later changes.
+     */
     private Stream<Loss> unidentified(Candidate data) {
         Inventory inventory = ranking.inventory();
         return ranking.all().stream()
@@ -109,7 +115,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
         return Stream.of(new Loss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
     }
 
-    /** A member of its cluster that was detached, or that is missing from an answer of AWS. */
+    /** Returns the losses from members of the data's cluster that may have newer data, but were detached or are missing from an answer of AWS. */
     static Stream<Loss> outside(Intent intent, Stream<Finding.Outsider> members, Candidate data) {
         return members.filter(
                         it -> intent instanceof Intent.Latest && data.version().isOf(it.cluster()))
@@ -146,7 +152,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
         return RestoreCall.of(snapshot).replacing(true);
     }
 
-    /** Nodes that have given up their data for an earlier restore cannot start it any more. */
+    /** Returns the instances with unread data that could still start it. Nodes that have given up their data for an earlier restore are left out. */
     List<Instance> unfenced(Candidate data) {
         List<InstanceId> fenced = seen.tag()
                 .flatMap(ClusterTag::restore)
@@ -158,8 +164,8 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
     }
 
     /**
-     * The other instances that may have data, and do not say which. One whose etcd does not run counts as new and empty if no known member
-     * list of the data's cluster can mean it.
+     * Returns the other instances that may have data, but do not say which. An instance whose etcd does not run counts as new and empty if no known
+     * member of the data's cluster may be on it.
      */
     private List<Instance> unreadInstances(Candidate data) {
         Inventory inventory = ranking.inventory();
@@ -185,7 +191,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                 && seen.etcdOn(instance).filter(state -> !state.isQuiet()).isPresent();
     }
 
-    /** Whether any instance may still have data of the old cluster, so that it could come back. */
+    /** Returns whether any instance may still have data of the old cluster, so that this cluster could come back. */
     boolean mayRecover(Candidate data) {
         if (isOldClusterTerminated() || isGroupNew()) {
             return false;
@@ -196,7 +202,10 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                 || !unreadInstances(data).isEmpty();
     }
 
-    /** The member list of a snapshot may be outdated, so every etcd that runs must have shown its own. */
+    /**
+     * Returns whether the old cluster can never have a quorum again. A snapshot's member list may be outdated, so every running etcd must have shown
+     * its own list.
+     */
     private boolean isOldClusterTerminated() {
         Inventory inventory = ranking.inventory();
         Optional<ClusterId> old = seen.tag()
@@ -211,7 +220,7 @@ public record NodeLosses(DataRanking ranking, Observation seen) {
                                 .anyMatch(it -> it.name().equals(instance.id().value())));
     }
 
-    /** Without a tag, only an empty backup shows that the group has never had a cluster. */
+    /** Returns whether the group has never had a cluster. Without a tag, only an empty backup proves that. */
     private boolean isGroupNew() {
         Inventory inventory = ranking.inventory();
         return NewGroup.whyNotNew(seen).isEmpty()

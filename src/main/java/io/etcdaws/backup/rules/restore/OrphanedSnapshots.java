@@ -13,23 +13,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A backup whose data the group's cluster lacks, because the group was created again with the same name and location.
+ * Describes a backup whose data the group's cluster lacks, because the group was created again with the same name and location.
  *
- * @param best of all earlier clusters, the data with the highest revision, so that an empty cluster in between hides nothing
+ * @param best the data with the highest revision of all earlier clusters, so that an empty cluster in between hides nothing
  */
 public record OrphanedSnapshots(Candidate best, RestoreCall command) {
-    /** The new cluster serves by the time that the command is run. */
+    /** The advised restore has {@code --replace}, because the new cluster serves by the time that the command is run. */
     public static final Terms TERMS =
             new Terms(RestoreCall.of(RestoreCall.LATEST).replacing(true), false, true);
 
-    /** A cluster that has served for longer than a weekend is meant to be there. */
+    /** A cluster counts as new for this long. One that has served for longer than a weekend is assumed to be intended. */
     private static final Duration NEW_FOR = Duration.ofDays(3);
 
     /**
-     * Whether it is worth reading the descriptions. A tag that names a replaced cluster, or one that does not serve, shows that the group
-     * knows its past.
+     * Returns whether orphaned snapshots may exist, so that their descriptions are worth reading. A tag that names a replaced cluster, or a cluster
+     * that does not serve, shows that the group knows its past.
      *
-     * @param serving empty before a cluster forms
+     * @param serving the cluster that serves, or empty before a cluster forms
      */
     public static boolean mayExist(
             Collection<SnapshotId> all, Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now) {
@@ -41,7 +41,7 @@ public record OrphanedSnapshots(Candidate best, RestoreCall command) {
     }
 
     /**
-     * Empty if the serving cluster began at their revision or later, as it does after a restore.
+     * Returns the best orphaned data, or empty if the serving cluster began at that data's revision or later, as it does after a restore.
      *
      * @param ends the choice of the last data of each other cluster
      */

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  * Finds the members of an old cluster that exist outside the group, where they neither see a restore nor confirm it.
  *
  * @param members one member list of that cluster
- * @param answers what answers at their addresses
- * @param instances what EC2 says about those that the group does not list
+ * @param answers the results of probing the members' addresses
+ * @param instances what EC2 says about the members' instances that the group does not list
  */
 public record OutsideMembers(
         ClusterId cluster,
@@ -41,14 +41,17 @@ public record OutsideMembers(
                 .collect(Collectors.toSet());
     }
 
-    /** Those that answer, or whose instance exists: an etcd that is down can start again. */
+    /** Returns the members outside the group that answer, or whose instance exists. An etcd that is down can start again. */
     public List<Candidate.KnownMember> found() {
         return members.stream()
                 .filter(it -> answersOutside(it) || existsInSilence(it))
                 .toList();
     }
 
-    /** Refuses if they could be a quorum. A snapshot does not say whether one of its members is a learner, so half of them may be enough. */
+    /**
+     * Returns a refusal if the members outside the group could be a quorum. A snapshot does not say which members are learners, so half of the
+     * members may be enough.
+     */
     public Optional<Refuse> refusal() {
         List<String> names =
                 found().stream().map(Candidate.KnownMember::toString).toList();
@@ -57,7 +60,7 @@ public record OutsideMembers(
                 : Optional.empty();
     }
 
-    /** Whether each known member list of a cluster has lost its majority for good. */
+    /** Returns whether most instances are terminated in each known member list of a cluster. */
     public static boolean showTermination(List<OutsideMembers> lists) {
         List<OutsideMembers> known =
                 lists.stream().filter(it -> !it.members.isEmpty()).toList();
@@ -93,7 +96,10 @@ public record OutsideMembers(
         return Optional.ofNullable(answers.get(member.address()));
     }
 
-    /** A DNS name does not say which instance it is, but the member's id does. */
+    /**
+     * Returns whether the member that answers under a DNS name serves in the group. The name does not identify an instance, so the member ids are
+     * compared.
+     */
     private boolean servesInGroup(PeerState state) {
         return state instanceof PeerState.Serving member
                 && seen.peers().entrySet().stream()

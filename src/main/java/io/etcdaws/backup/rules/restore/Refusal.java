@@ -5,21 +5,21 @@ import io.etcdaws.model.advice.Problem;
 import java.util.Optional;
 
 /**
- * Why a command must not go on. The fix ends with the command for the best data, if there is any.
+ * Says why a command must not continue. The fix ends with the command for the best data, if there is any.
  *
- * @param offered that data
+ * @param offered the data that the advised command uses
  */
 public record Refusal(Cause cause, Problem problem, Optional<Candidate> offered) {
     public enum Cause {
-        /** Nothing exists that fits the command. */
+        /** No data exists that fits the command. */
         NO_SUCH_DATA,
-        /** The data is damaged, or has failed. */
+        /** The data is damaged, or could not be read. */
         UNUSABLE,
         /** The command would lose data, or could give other data than is meant. */
         LOSS
     }
 
-    /** The advice while the store has a fault. Any other data would lose more than is necessary. */
+    /** Returns the advice to repeat the command once the store works again. Any other data would lose more than is necessary. */
     public static Fix toRepeat(RestoreCall command) {
         return Fix.of("name other data only if the store cannot be repaired. When it works again, run", command);
     }

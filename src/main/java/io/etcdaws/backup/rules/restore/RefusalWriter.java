@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Words the refusal of a {@link Choice}. It names all losses, because its advice accepts them all. */
+/** Writes the refusal of a {@link Choice}. The refusal names all losses, because the command that it advises accepts them all. */
 record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
 
     Optional<Refusal> find() {
@@ -77,8 +77,9 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
     }
 
     /**
-     * Whether an accepted loss gives this data now, and other data may be better later: a fault may pass, or the node may lose writes.
-     * With {@code --replace}, the command could go back in time.
+     * Returns whether the advice should repeat the command with an accepted loss instead of naming this data. That command gives this data now, and
+     * other data may be better later: a fault may pass, or the node may lose writes. With {@code --replace}, the command could go back in time, so it
+     * is not advised.
      */
     private boolean isBestThatCanBeRead(Candidate data) {
         if (!(ranking.intent() instanceof Intent.Latest)
@@ -93,7 +94,10 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                 .isPresent();
     }
 
-    /** The command for another node, and that for the data that the operator has named, lose nothing because of the store. */
+    /**
+     * Returns whether a working store may offer better data. A fault of the store affects neither data that only another node can restore, nor data
+     * that the operator has named.
+     */
     private boolean mayBeOutdoneSoon(Candidate data) {
         boolean isNamed = ranking.intent() instanceof Intent.Named && ranking.takes(data);
         return data.kind() != Kind.OUT_OF_REACH && !isNamed;
@@ -107,7 +111,7 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                 : Fix.of(text, command);
     }
 
-    /** Empty if nothing exists that the intent could mean. */
+    /** Returns why the command can use no candidate, or an empty list if no data exists that it could mean. */
     private List<Loss> whyNoneIsTaken() {
         Inventory inventory = ranking.inventory();
         List<Loss> reasons = new ArrayList<>();
@@ -195,7 +199,10 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                         .collect(Collectors.joining());
     }
 
-    /** Only the operator knows which cluster is meant, so each gets its command. Without any, there is no data to choose. */
+    /**
+     * Returns a refusal with one command for each cluster that the moment may mean, because only the operator can choose. The result is empty if the
+     * moment is unambiguous, or if none of the clusters has data to offer.
+     */
     private Optional<Refusal> severalClusters() {
         if (ranking.fitting().size() < 2) {
             return Optional.empty();
@@ -231,7 +238,7 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                         .orElseGet(() -> lacking(cluster, "at or below that revision"));
     }
 
-    /** The last snapshot before the time, or the first one of a cluster that came later. */
+    /** Returns the advice to restore a cluster's last snapshot before the time, or its first snapshot if the cluster came later. */
     private Fix toSnapshotOf(ClusterId cluster) {
         List<Candidate> nearest = cluster.equals(ranking.fitting().get(0))
                 ? ranking.snapshots()

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A command line of {@code snapshot restore} or {@code snapshot export}. It has no {@code --yes}, so that an operator who is advised to run
- * it sees the new plan.
+ * Holds a command line of {@code snapshot restore} or {@code snapshot export}. It has no {@code --yes}, so that an operator who is advised to run it
+ * sees the new plan.
  *
  * @param source as the operator types it: {@code latest}, an id, a file, a URL, or {@code -} for standard input
- * @param asOf the time of the backup that is read, unless it is the present one
+ * @param asOf the time as of which the backup is read, or empty for the present
  * @param exportTo the file that an export writes; empty for a restore
  */
 public record RestoreCall(
@@ -41,12 +41,12 @@ public record RestoreCall(
         }
     }
 
-    /** A restore without options. */
+    /** Returns a restore of the source without any options. */
     public static RestoreCall of(String source) {
         return new RestoreCall(source, Moment.LATEST, Optional.empty(), false, false, Optional.empty());
     }
 
-    /** This command for other data, whose loss nobody has accepted. */
+    /** Returns this command for other data, and without {@code --accept-data-loss}, because nobody has accepted that data's loss. */
     public RestoreCall withData(String otherSource, Moment otherMoment) {
         return new RestoreCall(otherSource, otherMoment, asOf, replace, false, exportTo);
     }
@@ -71,7 +71,7 @@ public record RestoreCall(
         return new RestoreCall(source, until, asOf, false, acceptsLoss, Optional.of(file));
     }
 
-    /** Whether the source is {@code latest}, with or without a moment. */
+    /** Returns whether the source is {@code latest}, with or without a moment. */
     public boolean isLatest() {
         return source.equals(LATEST);
     }
@@ -80,12 +80,12 @@ public record RestoreCall(
         return exportTo.isPresent() ? "export" : "restore";
     }
 
-    /** The data that is asked for, as the record of a restore has it. */
+    /** Returns the source with the options that select its data, in the form that the record of a restore stores. */
     public String data() {
         return source + until.asOption() + asOf.map(time -> " --as-of " + time).orElse("");
     }
 
-    /** This command with the times in the {@link #data note} of an interrupted restore. */
+    /** Returns this command with the times of an interrupted restore. {@code note} is what {@link #data} returned for that restore. */
     public RestoreCall withTimesOf(String note) {
         return at(timeAfter("--at", note).map(Moment::at).orElse(until)).readingAsOf(timeAfter("--as-of", note));
     }

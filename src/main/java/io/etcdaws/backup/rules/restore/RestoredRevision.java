@@ -10,12 +10,12 @@ import java.time.Instant;
  * changes a second, and the number is still exact in JSON.
  */
 public final class RestoredRevision {
-    /** For a clock that is behind that of an earlier restore. */
+    /** This margin is added to the highest known revision if the clock is behind that of an earlier restore. */
     private static final long MARGIN = 1_000_000_000;
 
     private RestoredRevision() {}
 
-    /** Whether a cluster with this revision began with a restore, and not at revision 1. */
+    /** Returns whether a cluster with this revision began with a restore, and not at revision 1. */
     static boolean isRaised(long revision) {
         return revision >= MARGIN;
     }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells a loss of snapshots from their pruning, which overwrites nothing, and keeps the newest ones and those of the last day. */
+/** Distinguishes a loss of snapshots from pruning. Pruning overwrites nothing, and keeps the newest snapshots and those of the last day. */
 public final class SnapshotLoss {
 
     private static final Duration TOO_YOUNG_TO_PRUNE = Duration.ofHours(12);
@@ -16,7 +16,7 @@ public final class SnapshotLoss {
     private SnapshotLoss() {}
 
     /**
-     * When the last series of losses began.
+     * Returns when the last series of losses began, or empty if pruning explains all deletions.
      *
      * @param files all versions of the descriptions and the data of a group's snapshots
      * @param saved when descriptions were written
@@ -29,12 +29,12 @@ public final class SnapshotLoss {
                 .reduce((later, earlier) -> isOneIncident(earlier, later) ? earlier : later);
     }
 
-    /** Whether two losses are so close that they count as one. */
+    /** Returns whether two losses are so close in time that they count as one. */
     public static boolean isOneIncident(Instant one, Instant other) {
         return Duration.between(one, other).abs().compareTo(BETWEEN_INCIDENTS) < 0;
     }
 
-    /** The first description after a file may be its own. */
+    /** Returns whether pruning may have deleted the file. That requires two later descriptions, because the first may be the file's own. */
     private static boolean mayBePruned(FileVersion file, Instant end, List<Instant> saved) {
         return !file.overwritten()
                 && file.written().plus(TOO_YOUNG_TO_PRUNE).isBefore(end)

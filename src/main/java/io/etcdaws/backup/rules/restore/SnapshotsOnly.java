@@ -12,13 +12,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** In a cluster without recorded changes, a time means the last snapshot before it. */
+/** Resolves a time in a cluster without recorded changes, where a time means the last snapshot before it. */
 public final class SnapshotsOnly {
 
-    /** The time of a snapshot is read before its data, and is rounded down. A larger difference shows a wrong clock. */
+    /** A snapshot may be read this long after its own time, which is taken first and rounded down. A larger difference shows a wrong clock. */
     private static final Duration TO_BEGIN = Duration.ofSeconds(3);
 
-    /** A snapshot that has nothing from after {@code readBy}. One that is not usable only shows that its cluster still existed. */
+    /** Describes a snapshot that has no write from after {@code readBy}. A snapshot that is not usable only shows that its cluster still existed. */
     public record Saved(DataVersion version, Instant readBy, boolean usable) {
 
         private boolean isBefore(Instant time) {
@@ -31,7 +31,8 @@ public final class SnapshotsOnly {
     private SnapshotsOnly() {}
 
     /**
-     * Empty if no snapshot is that old, or if the cluster of that time may have recorded changes: a gap in them is no reason to take older data.
+     * Returns the moment of the last snapshot before the time. The result is empty if no snapshot is that old, or if the cluster of that time may
+     * have recorded changes, because a gap in them is no reason to take older data.
      *
      * @param recordedSince when each cluster with recorded changes has saved the first of them
      */
@@ -57,8 +58,8 @@ public final class SnapshotsOnly {
     }
 
     /**
-     * Whether a snapshot that began after the time shows that no other cluster served then. If one has recorded changes between the two
-     * snapshots, a clock was wrong.
+     * Returns whether a snapshot that began after the time shows that no other cluster served then. If another cluster began to record changes
+     * between the two snapshots, a clock was wrong.
      */
     private static boolean showsSameCluster(
             DataVersion later, DataVersion last, Instant time, Map<ClusterId, Instant> recordedSince) {
@@ -67,7 +68,10 @@ public final class SnapshotsOnly {
                 && recordedSince.values().stream().noneMatch(it -> it.isAfter(last.at()) && it.isBefore(later.at()));
     }
 
-    /** The time of a cluster's first changes comes from its recorder, whose clock may be behind. So its later snapshots count, too. */
+    /**
+     * Returns whether a cluster with recorded changes may have followed the last snapshot. The time of its first changes comes from its recorder,
+     * whose clock may be behind, so its later snapshots count, too.
+     */
     private static boolean mayBeFollowedByRecording(
             DataVersion last, Set<DataVersion> later, Map<ClusterId, Instant> recordedSince) {
         return recordedSince.values().stream().anyMatch(last.at()::isBefore)

@@ -5,21 +5,22 @@ import io.etcdaws.model.Observation;
 import java.util.Optional;
 
 /**
- * What the options of a command agree to. No other rule reads the options.
+ * Says which losses the options of a command accept. No other rule reads the options.
  *
  * @param asks whether the operator sees the plan before anything is changed
  * @param goesBack whether {@code --replace} is meant for a cluster that serves
  */
 public record Terms(RestoreCall call, boolean asks, boolean goesBack) {
-    /** For a command with {@code --yes} that replaces no serving cluster. */
+    /** Returns the consent of a command that has {@code --yes} and replaces no serving cluster. */
     public static Terms unattended(RestoreCall call) {
         return new Terms(call, false, false);
     }
 
     /**
-     * {@code --replace} means to go back in time only if the cluster serves, or if etcd has found that the data of a member is corrupt.
+     * Returns the consent of a command in the observed group. {@code --replace} means to go back in time only if the cluster serves, or if etcd has
+     * found that the data of a member is corrupt.
      *
-     * @param wentBack whether an interrupted run of the same command did. That run may have stopped the cluster
+     * @param wentBack whether an interrupted run of the same command went back in time. That run may have stopped the cluster
      */
     public static Terms in(Observation seen, RestoreCall call, boolean asks, boolean wentBack) {
         boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
@@ -38,37 +39,43 @@ public record Terms(RestoreCall call, boolean asks, boolean goesBack) {
         };
     }
 
-    /** An export leaves the group and its data as they are. */
+    /** Returns whether the command is an export, which changes neither the group nor its data. */
     boolean isExport() {
         return call.exportTo().isPresent();
     }
 
-    /** Whether writes are given up that no plan has shown, also those that the old cluster acknowledges during the restore. */
+    /** Returns whether the command gives up writes that no plan has shown, including those that the old cluster acknowledges during the restore. */
     public boolean giveUpUnseenWrites() {
         return call.replace() && (call.acceptsLoss() || wantOlderData());
     }
 
-    /** Whether the nodes are given up whose data the plan could not read. */
+    /** Returns whether the command gives up the nodes whose data the plan could not read. */
     boolean giveUpUnreadNodes() {
         return call.replace();
     }
 
-    /** Whether a restore goes on although the old data of this node cannot be read. */
+    /** Returns whether a restore continues although the old data of this node cannot be read. */
     public boolean giveUpUnreadData() {
         return call.acceptsLoss() || wantOlderData();
     }
 
-    /** Whether other data than the group's latest is asked for. */
+    /** Returns whether the command asks for other data than the group's latest. */
     public boolean wantOlderData() {
         return !call.isLatest() || !call.until().isLatest() || goesBack;
     }
 
-    /** The command to advise for a later run. With a plain {@code latest}, {@code --replace} would go back in time if the cluster serves by then. */
+    /**
+     * Returns the command to advise for a later run. A plain {@code latest} loses {@code --replace}, which would go back in time if the cluster
+     * serves by then.
+     */
     public RestoreCall again() {
         return call.replacing(call.replace() && wantOlderData());
     }
 
-    /** The command to advise in a group. It keeps {@code --replace} if a restore is under way on this node, because only that changes it. */
+    /**
+     * Returns the command to advise in a group. It keeps {@code --replace} if a restore is under way on this node, because only that option can
+     * replace such a restore.
+     */
     RestoreCall again(Optional<Observation> group) {
         boolean underWayHere = group.filter(seen -> seen.tag()
                         .flatMap(ClusterTag::restore)

@@ -9,16 +9,17 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Of data with the same revision, the one with
- * the latest users is taken. Later users in other data are named.
+ * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Among data with the same revision, the data with the
+ * latest users wins. A warning names other data that has later users.
  */
 public record UsersChoice(Candidate data, List<String> warnings) {
     private static final long NEVER_CHANGED = Database.usersVersion(1, false);
 
     /**
-     * Compares the data with the highest revision with all that runs or lies on a disk.
+     * Compares the users of the chosen data, which has the highest revision, with those of all data on the nodes.
      *
-     * @param versions empty if one cannot be read. The chosen data is only asked for if it matters, because that may fetch a snapshot
+     * @param versions returns the version of the users in some data, or empty if it cannot be read. It is only called for the chosen data if that
+     *     matters, because it may fetch a snapshot
      */
     public static UsersChoice of(Candidate chosen, Choice choice, Function<Candidate, OptionalLong> versions) {
         List<String> warnings = new ArrayList<>();
@@ -51,7 +52,10 @@ public record UsersChoice(Candidate data, List<String> warnings) {
         return new UsersChoice(best.getKey(), warnings);
     }
 
-    /** A replay has the users of its snapshot, so data with a lower revision can have later ones. */
+    /**
+     * Returns the data on the nodes that may have later users than the chosen data. A replay has the users of its snapshot, so data with a lower
+     * revision can have later ones.
+     */
     private static List<Candidate> rivalsOf(Candidate chosen, Choice choice) {
         return choice.ranked().stream()
                 .filter(it -> choice.intent() instanceof Intent.Latest && it.isOnNode() && !it.equals(chosen))
