@@ -54,7 +54,7 @@ public final class StatusCommand implements Query {
         Optional<String> group = session.invocation().value(GROUP);
         Settings settings = session.settingsFor(group);
         Optional<Haproxy> haproxy =
-                settings.haproxyDirectory().filter(any -> group.isEmpty()).map(Haproxy::new);
+                group.isEmpty() ? settings.haproxyDirectory().map(Haproxy::new) : Optional.empty();
         Terminal terminal = session.terminal();
         PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
         Optional<EarlyRouting> early = haproxy.map(it -> new EarlyRouting(it, out));

@@ -150,9 +150,9 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
                 card.health(),
                 etcd.map(Serving::version).orElse(null),
                 size.orElse(null),
-                size.filter(any -> facts.quota().isPresent())
-                        .map(bytes -> 100 * bytes / facts.quota().orElseThrow())
-                        .orElse(null),
+                size.isPresent() && facts.quota().isPresent()
+                        ? 100 * size.get() / facts.quota().orElseThrow()
+                        : null,
                 etcd.flatMap(this::lag).orElse(null));
     }
 

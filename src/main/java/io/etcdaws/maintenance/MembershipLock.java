@@ -47,7 +47,7 @@ public final class MembershipLock implements AutoCloseable {
     }
 
     public Optional<String> otherHolder() {
-        return attempt.filter(it -> !isHeld()).map(LockAttempt::holder);
+        return isHeld() ? Optional.empty() : attempt.map(LockAttempt::holder);
     }
 
     public boolean isHeld() {

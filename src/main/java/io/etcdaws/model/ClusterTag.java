@@ -268,7 +268,7 @@ public record ClusterTag(
     /** The tag after a cluster has started to serve. It may differ from the one that was forming. */
     public ClusterTag served(ClusterId serving) {
         return new ClusterTag(
-                serving.toString(), replaced, false, Optional.empty(), recovery.filter(any -> names(serving)));
+                serving.toString(), replaced, false, Optional.empty(), names(serving) ? recovery : Optional.empty());
     }
 
     /** The tag's value. */

@@ -32,11 +32,11 @@ public record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView
     }
 
     public Optional<ClusterView> withQuorum() {
-        return view.filter(any -> kind == Kind.QUORUM);
+        return kind == Kind.QUORUM ? view : Optional.empty();
     }
 
     public Optional<ClusterView> withoutQuorum() {
-        return view.filter(any -> kind == Kind.NO_QUORUM);
+        return kind == Kind.NO_QUORUM ? view : Optional.empty();
     }
 
     public boolean isSeveral() {

@@ -126,10 +126,9 @@ record AsOfAdvice(Session session) {
         // The argument of history and undo is a key.
         Optional<URI> url = invocation
                 .value(BackupAccess.FROM)
-                .or(() -> invocation
-                        .argument()
-                        .filter(any -> invocation.command().usage().options().contains(SourceOptions.AT))
-                        .flatMap(SnapshotLocations::parseArgument));
+                .or(() -> invocation.command().usage().options().contains(SourceOptions.AT)
+                        ? invocation.argument().flatMap(SnapshotLocations::parseArgument)
+                        : Optional.empty());
         Optional<Snapshots> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
         Optional<CheckResult<BackupLoss>> search = new LossSearch(access::store, url, own).run();
         if (search.isPresent() && search.get() instanceof CheckResult.CouldNotRun<BackupLoss> unknown) {

@@ -6,6 +6,7 @@ import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.recovery.Recovering;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.etcd.ClusterId;
@@ -98,16 +99,19 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
 
     /** Warns that the automatic recovery may begin while the operator reads the plan. No node can see this restore before it has tagged the group. */
     private static void warnOfRecovery(Session session) {
-        ClusterAccess.of(session)
-                .lastSeen()
-                .filter(seen -> session.settings().recoverAfter().isPresent()
-                        && !session.invocation().has(YES))
-                .filter(seen -> Recovering.isDown(seen) && seen.pause().isEmpty())
-                .ifPresent(any -> session.terminal()
-                        .errors()
-                        .println(Fix.of(
-                                "The automatic recovery may begin while you read this plan. To prevent that, pause the group",
-                                OwnCommand.PAUSE)));
+        Optional<Observation> seen = ClusterAccess.of(session).lastSeen();
+        if (seen.isEmpty()
+                || session.settings().recoverAfter().isEmpty()
+                || session.invocation().has(YES)) {
+            return;
+        }
+        if (Recovering.isDown(seen.get()) && seen.get().pause().isEmpty()) {
+            session.terminal()
+                    .errors()
+                    .println(Fix.of(
+                            "The automatic recovery may begin while you read this plan. To prevent that, pause the group",
+                            OwnCommand.PAUSE));
+        }
     }
 
     @Override

@@ -62,7 +62,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     public Plan plan(Session session) throws CommandFailed, IOException, Misuse, CredentialsException {
         Optional<String> target = session.invocation().argument();
         Optional<URI> location = target.flatMap(SnapshotLocations::parseArgument);
-        Optional<String> file = target.filter(text -> location.isEmpty());
+        Optional<String> file = location.isEmpty() ? target : Optional.empty();
         if (file.filter(text -> text.isBlank() || text.equals("-") || SnapshotLocations.isUrl(text))
                 .isPresent()) {
             throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
@@ -134,7 +134,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     private static Report save(ToStore plan, Session session) throws IOException, CredentialsException {
         Snapshots snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
         Instant now = snapshots.now();
-        Provenance provenance = Provenance.agreed(Optional.of(now).filter(it -> plan.agrees()));
+        Provenance provenance = Provenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
         return snapshots
                 .from(provenance, Confirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
                 .saveFrom(

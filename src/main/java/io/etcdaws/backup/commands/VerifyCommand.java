@@ -58,7 +58,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
         return new Plan(
                 find(opened, session.invocation().argument()),
                 opened.backup().files(),
-                opened.seen().filter(any -> !session.invocation().has(BackupAccess.AS_OF)));
+                session.invocation().has(BackupAccess.AS_OF) ? Optional.empty() : opened.seen());
     }
 
     /** The snapshot of that name, or the one that a restore would begin with. */

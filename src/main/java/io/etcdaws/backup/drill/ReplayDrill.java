@@ -51,11 +51,10 @@ record ReplayDrill(Replay replay, BackupInventory stored, DrillPlace place, Path
                         .stream()
                         .map(mark -> ". Note that " + Provenance.describeSuspect(mark))
                         .collect(Collectors.joining())
-                + after.stop()
-                        .filter(gap -> next.isEmpty())
-                        .map(gap -> ". Note that nothing after revision " + after.revision() + " can be restored: "
-                                + gap.why())
-                        .orElse("");
+                + (next.isEmpty() && after.stop().isPresent()
+                        ? ". Note that nothing after revision " + after.revision() + " can be restored: "
+                                + after.stop().get().why()
+                        : "");
         if (after.hash().isEmpty() && previous.isPresent()) {
             FetchedChanges before = fetch(previous.get(), Optional.of(tested));
             if (before.wereRecorded()) {

@@ -64,9 +64,10 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
             return new Repeat(
                     now,
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
-                    Optional.of(new SnapshotRequests.Request(
+                    asksForSnapshot
+                            ? Optional.of(new SnapshotRequests.Request(
                                     now, "the first restore drill needs one", OptionalLong.empty(), false))
-                            .filter(any -> asksForSnapshot));
+                            : Optional.empty());
         }
     }
 
@@ -164,9 +165,8 @@ public record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
     }
 
     private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, Occasion occasion) {
-        return latest.saved()
-                .filter(it -> !latest.saved().equals(before.handled()) && occasion.hasReached(before.nextAttempt()))
-                .or(() -> requested(before, occasion));
+        boolean isNew = latest.saved().isPresent() && !latest.saved().equals(before.handled());
+        return isNew && occasion.hasReached(before.nextAttempt()) ? latest.saved() : requested(before, occasion);
     }
 
     private static Optional<Snapshot> requested(State state, Occasion occasion) {

@@ -60,7 +60,7 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
         }
 
         Optional<Snapshot> savedFor(SnapshotRequests.Request request) {
-            return saved.filter(any -> fulfilled.contains(request));
+            return fulfilled.contains(request) ? saved : Optional.empty();
         }
     }
 
@@ -126,14 +126,18 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
     }
 
     private static List<SnapshotRequests.Request> requests(Occasion occasion) {
-        Optional<SnapshotRequests.Request> ofRecorder = occasion.stateOf(RecordJob.State.class)
-                .flatMap(RecordJob.State::request)
-                .filter(any ->
-                        !RecorderTurn.of(occasion.seen(), occasion.agreement()).differs());
-        Optional<SnapshotRequests.Request> ofDrill = occasion.stateOf(DrillJob.State.class)
-                .flatMap(DrillJob.State::request)
-                .filter(any ->
-                        SnapshotTurn.of(occasion.seen(), occasion.agreement()).eligible());
+        Optional<SnapshotRequests.Request> ofRecorder =
+                occasion.stateOf(RecordJob.State.class).flatMap(RecordJob.State::request);
+        if (ofRecorder.isPresent()
+                && RecorderTurn.of(occasion.seen(), occasion.agreement()).differs()) {
+            ofRecorder = Optional.empty();
+        }
+        Optional<SnapshotRequests.Request> ofDrill =
+                occasion.stateOf(DrillJob.State.class).flatMap(DrillJob.State::request);
+        if (ofDrill.isPresent()
+                && !SnapshotTurn.of(occasion.seen(), occasion.agreement()).eligible()) {
+            ofDrill = Optional.empty();
+        }
         return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
     }
 

@@ -93,14 +93,16 @@ public record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.St
 
     /** Waits for a snapshot that is being saved, because it needs a mark, too. */
     private Optional<Work<State>> dueForSnapshots(State state, Occasion occasion) {
-        return state.unmarked()
-                .filter(proof -> occasion.stateOf(SnapshotJob.State.class)
+        if (state.unmarked().isEmpty()
+                || occasion.stateOf(SnapshotJob.State.class)
                         .filter(SnapshotJob.State::missing)
-                        .isEmpty())
-                .filter(proof -> occasion.stateOf(ExtraSnapshotJob.State.class)
+                        .isPresent()
+                || occasion.stateOf(ExtraSnapshotJob.State.class)
                         .filter(ExtraSnapshotJob.State::saving)
-                        .isEmpty())
-                .map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, occasion.seen())));
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        return state.unmarked().map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, occasion.seen())));
     }
 
     private UnaryOperator<State> mark(Agreement proof, Observation seen) throws IOException {

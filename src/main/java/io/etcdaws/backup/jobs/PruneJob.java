@@ -51,7 +51,9 @@ public record PruneJob(BackupParts parts) implements BackupJob<PruneJob.State> {
             return state -> new State(Optional.of(saved), Optional.empty());
         } catch (IOException e) {
             Optional<String> refusal = Optional.of(JobFailure.reason(e));
-            refusal.filter(any -> !refusal.equals(before.refusal())).ifPresent(log::warn);
+            if (!refusal.equals(before.refusal())) {
+                log.warn(refusal.get());
+            }
             return state -> new State(Optional.of(saved), refusal);
         }
     }

@@ -55,7 +55,7 @@ public record RestorableJob(BackupParts parts) implements BackupJob<RestorableJo
         Heard then(Instant when, RecorderState next) {
             Optional<ChangeFile> gap = next.newest()
                     .filter(ChangeFile::gap)
-                    .or(() -> next.lost().filter(any -> !next.lost().equals(report.lost())))
+                    .or(() -> next.lost().equals(report.lost()) ? Optional.empty() : next.lost())
                     .or(() -> lastGap);
             return new Heard(when, next, gap);
         }

@@ -192,10 +192,9 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 && snapshots.dataFiles().contains(new SnapshotId(cluster(occasion), name))) {
             name = now; // The failed attempt has left its data. The writer would notice that only after a whole upload.
         }
-        Optional<Instant> agreedAt = occasion.agreement()
-                .agreedAt()
-                .filter(at -> occasion.agreement().of().equals(seen.identity()))
-                .map(at -> now.minus(Duration.between(at, here)));
+        Optional<Instant> agreedAt = occasion.agreement().of().equals(seen.identity())
+                ? occasion.agreement().agreedAt().map(at -> now.minus(Duration.between(at, here)))
+                : Optional.empty();
 
         Optional<Snapshot> saved = snapshots
                 .from(Provenance.agreed(agreedAt), parts.confirmer(seen))

@@ -45,7 +45,8 @@ record BeginningSearch(Namespace namespace, Past.Reader sources) {
                     || window.gap.isPresent()
                     || after == ChangeLog.EMPTY_REVISION
                     || !window.mayLackEarlierMark()) {
-                return new Found(window.beginning, window.gap.filter(any -> !window.showsPauseBefore()));
+                boolean gapMatters = window.gap.isPresent() && !window.showsPauseBefore();
+                return new Found(window.beginning, gapMatters ? window.gap : Optional.empty());
             }
         }
     }

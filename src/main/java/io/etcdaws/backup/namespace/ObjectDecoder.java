@@ -21,9 +21,10 @@ public final class ObjectDecoder {
 
     /** Empty for a deletion, and for a key that is not of Kubernetes. */
     public static Optional<KubeObject> decode(KeyChange change) {
-        return keyOf(change)
-                .filter(any -> !change.isDeletion())
-                .map(key -> decode(key, change.revision(), change.lease() != 0, change.value()));
+        Optional<ObjectKey> key = keyOf(change);
+        return change.isDeletion()
+                ? Optional.empty()
+                : key.map(it -> decode(it, change.revision(), change.lease() != 0, change.value()));
     }
 
     /** Empty for a key that is not of Kubernetes. */

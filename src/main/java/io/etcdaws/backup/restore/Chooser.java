@@ -155,7 +155,7 @@ final class Chooser {
 
     /** Returns the backup, or empty if there is none or it cannot be listed. */
     Optional<BackupInventory> backup() {
-        return places.backup().filter(any -> storeFailure.isEmpty());
+        return storeFailure.isEmpty() ? places.backup() : Optional.empty();
     }
 
     Choice choice() throws IOException {
@@ -219,7 +219,7 @@ final class Chooser {
         return dataFailure.orElseGet(() -> switch (refusal.cause()) {
             case NO_SUCH_DATA -> ExitCode.CONFIGURATION;
             case UNUSABLE -> ExitCode.PEERS_FILE;
-            case LOSS -> storeFailure.filter(any -> now.chosen().isEmpty()).orElse(ExitCode.REFUSED);
+            case LOSS -> now.chosen().isEmpty() ? storeFailure.orElse(ExitCode.REFUSED) : ExitCode.REFUSED;
         });
     }
 

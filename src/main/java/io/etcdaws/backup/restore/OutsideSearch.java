@@ -49,13 +49,14 @@ record OutsideSearch(RestorePorts ports, RestoredData data, Inventory inventory)
             if (OutsideMembers.showTermination(latest)) {
                 findings.add(new Finding.Terminated(cluster));
             }
-            lists.stream()
-                    .filter(any -> chosen.version().isOf(cluster))
-                    .flatMap(it -> it.found().stream().map(Candidate.KnownMember::address))
-                    .distinct()
-                    .sorted()
-                    .forEach(it -> findings.add(
-                            new Finding.Outsider(cluster, it, ports.peers().revision(it))));
+            if (chosen.version().isOf(cluster)) {
+                lists.stream()
+                        .flatMap(it -> it.found().stream().map(Candidate.KnownMember::address))
+                        .distinct()
+                        .sorted()
+                        .forEach(it -> findings.add(
+                                new Finding.Outsider(cluster, it, ports.peers().revision(it))));
+            }
         }
         return findings;
     }

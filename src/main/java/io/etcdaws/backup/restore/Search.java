@@ -87,10 +87,9 @@ final class Search {
                     terms.again().acceptingLoss(needsToAcceptSilence(terms, seen)));
         }
         Chooser chooser = new Chooser(ports, workspace, Intent.of(until, terms), placesOf(backup, nodes), List.of());
-        chooser.backup()
-                .filter(any -> !seen.clusters().serves())
-                .flatMap(it -> it.backup().absentChanges())
-                .ifPresent(ports.operator()::warn);
+        if (chooser.backup().isPresent() && !seen.clusters().serves()) {
+            chooser.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);
+        }
         // A backup that cannot be listed is a finding already, and the search would wait for it again.
         chooser.add(lostFiles(terms, chooser.backup().map(it -> it.backup().files())));
         return chooser;
@@ -221,8 +220,8 @@ final class Search {
             return onNode.get();
         }
         boolean isFile = Files.exists(Path.of(name));
-        Optional<SnapshotId> id = SnapshotId.parse(name).filter(it -> !isFile);
-        if (id.isPresent()) {
+        Optional<SnapshotId> id = SnapshotId.parse(name);
+        if (id.isPresent() && !isFile) {
             return stored(id.get(), nodes.seen());
         }
         if (InstanceId.fromName(name).isPresent() && !isFile) {

@@ -95,9 +95,8 @@ public record Provenance(
      *     the store's clock has jumped since, so it does not clear a snapshot that nobody has confirmed
      */
     public Instant suspectFrom(Optional<Instant> remembered, List<Provenance> ofItsSnapshots) {
-        return Stream.concat(
-                        remembered.filter(any -> whyUnconfirmed().isEmpty()).stream(),
-                        ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
+        Optional<Instant> confirmed = whyUnconfirmed().isEmpty() ? remembered : Optional.empty();
+        return Stream.concat(confirmed.stream(), ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
                 .max(Instant::compareTo)
                 .map(last -> last.minus(INACCURACY))
                 .orElse(Instant.MIN);

@@ -36,10 +36,10 @@ public record RecorderTurn(int rank, boolean eligible, boolean differs, Optional
 
     /** Whether an observation is too old to give the turn of a node whose member now serves this cluster as a voter. */
     public static boolean isOutdated(Observation seen, ClusterId serving) {
-        return SeenCluster.toBackUp(seen)
+        boolean showsCluster = SeenCluster.toBackUp(seen)
                 .filter(cluster -> cluster.hasQuorum() && cluster.view().id().equals(serving))
-                .filter(cluster -> seen.ownEtcd() instanceof PeerState.Serving own && !own.learner())
-                .isEmpty();
+                .isPresent();
+        return !(showsCluster && seen.ownEtcd() instanceof PeerState.Serving own && !own.learner());
     }
 
     /**

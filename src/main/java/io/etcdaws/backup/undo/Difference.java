@@ -107,9 +107,11 @@ public final class Difference {
     }
 
     private Optional<String> shown(Optional<ByteString> value) {
-        return value.filter(any -> request.showsValues())
-                .map(it -> Escapes.ofValue(it.take(MOST_VALUE_BYTES).toArrayUnsafe())
-                        + (it.size() > MOST_VALUE_BYTES ? "... (" + it.size() + " bytes)" : ""));
+        if (!request.showsValues()) {
+            return Optional.empty();
+        }
+        return value.map(it -> Escapes.ofValue(it.take(MOST_VALUE_BYTES).toArrayUnsafe())
+                + (it.size() > MOST_VALUE_BYTES ? "... (" + it.size() + " bytes)" : ""));
     }
 
     void readWrites(WriteListener listener) throws IOException {

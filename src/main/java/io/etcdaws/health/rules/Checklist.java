@@ -75,7 +75,7 @@ final class Checklist {
                 .flatMap(it -> it.fix().commands().stream())
                 .anyMatch(it -> OwnCommand.isNamed(it, "snapshot restore")
                         && !it.words().equals(OwnCommand.RESTORE_LATEST.words()));
-        return Optional.of(FOLLOW_RECOVERY).filter(any -> needsOtherRestore && onlyRestoresHere(fix));
+        return needsOtherRestore && onlyRestoresHere(fix) ? Optional.of(FOLLOW_RECOVERY) : Optional.empty();
     }
 
     private static boolean onlyRestoresHere(Fix fix) {

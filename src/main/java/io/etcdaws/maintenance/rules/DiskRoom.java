@@ -57,15 +57,17 @@ public record DiskRoom(Map<MemberId, Long> measured, Set<MemberId> reported) {
     private Optional<String> shortage(Member member, ClusterView view) {
         Long free = measured.get(member.id());
         if (free == null) {
-            return Optional.of("the node of " + member
+            return reported.contains(member.id())
+                    ? Optional.of("the node of " + member
                             + " reports that its disk has no room for a second copy of its data")
-                    .filter(why -> reported.contains(member.id()));
+                    : Optional.empty();
         }
         // etcd fills the pages of the copy to 90 %.
         long needed = Defragmentation.inUse(view) * 10 / 9 + SPARE_BYTES;
-        return Optional.of("the disk of " + member + " has " + Describe.megabytes(free)
+        return free < needed
+                ? Optional.of("the disk of " + member + " has " + Describe.megabytes(free)
                         + " of free space, and a defragmentation needs " + Describe.megabytes(needed))
-                .filter(why -> free < needed);
+                : Optional.empty();
     }
 
     /** Of this node's disk. The text has no numbers, so that logs do not repeat it. */

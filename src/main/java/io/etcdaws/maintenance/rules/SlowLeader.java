@@ -72,8 +72,9 @@ public record SlowLeader(Optional<LogWrites> own, List<LogWrites> slow, List<Map
 
     /** For the log, if there is no {@link #move} although the disk is slow. */
     public Optional<String> obstacle() {
-        return Optional.of("the leader's disk is slow, but no other member is fit to lead")
-                .filter(text -> slow.size() == PERIODS);
+        return slow.size() == PERIODS
+                ? Optional.of("the leader's disk is slow, but no other member is fit to lead")
+                : Optional.empty();
     }
 
     private Optional<LogWrites> writesOf(Member member) {

@@ -31,10 +31,11 @@ public record PresentSettings(Host host) {
         boolean isOptions = file.equals(StoredOptions.FILE);
         Function<String, Map<String, String>> parser =
                 isOptions ? text -> GivenOptions.of(text.lines().toList()).byName() : PresentSettings::variables;
-        return host.machine()
-                .read(isOptions ? FirstRelease.lastOptions(host.machine()) : file)
-                .filter(present -> isOptions || file.endsWith(".env"))
-                .map(present -> new SettingChanges(parser.apply(present), parser.apply(content)).describe(file))
+        Optional<String> present = host.machine().read(isOptions ? FirstRelease.lastOptions(host.machine()) : file);
+        if (!isOptions && !file.endsWith(".env")) {
+            return List.of();
+        }
+        return present.map(it -> new SettingChanges(parser.apply(it), parser.apply(content)).describe(file))
                 .orElse(List.of());
     }
 

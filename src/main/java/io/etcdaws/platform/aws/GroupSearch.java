@@ -52,7 +52,7 @@ record GroupSearch(
 
     /** Reads the group again with one call; empty if it was not found. */
     CompletionStage<Optional<Group>> findAgain(String name) {
-        Optional<String> tag = settings.proxyGroup().filter(text -> settings.byTag());
+        Optional<String> tag = settings.byTag() ? settings.proxyGroup() : Optional.empty();
         return (tag.isPresent() ? tagged(tag.get()) : named(name))
                 .thenApply(groups -> groups.stream()
                         .findFirst()

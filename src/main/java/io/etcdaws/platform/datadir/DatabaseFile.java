@@ -183,7 +183,7 @@ public final class DatabaseFile implements Closeable {
 
     private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
         ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
-        visitBuckets(backwards, name -> Optional.of(visitor).filter(any -> name.equals(wanted)));
+        visitBuckets(backwards, name -> name.equals(wanted) ? Optional.of(visitor) : Optional.empty());
     }
 
     /** Reads all pages that are in use, and returns their bytes. It visits one whole bucket on the way, which saves a second pass. */

@@ -28,8 +28,11 @@ public record Network(
 
     /** The proxy for requests to a server; empty if it is called directly. */
     public Optional<ProxyServer> proxyFor(boolean https, Address host, int port) {
-        return (https ? httpsProxy : httpProxy)
-                .filter(proxy -> !isThisMachine(host) && bypasses.stream().noneMatch(it -> it.covers(host, port)));
+        Optional<ProxyServer> proxy = https ? httpsProxy : httpProxy;
+        if (proxy.isEmpty() || isThisMachine(host) || bypasses.stream().anyMatch(it -> it.covers(host, port))) {
+            return Optional.empty();
+        }
+        return proxy;
     }
 
     /** A proxy would connect to its own machine. */

@@ -29,7 +29,7 @@ public final class Retry {
     public static Retry within(Duration limit, Duration pause) {
         Supplier<Duration> elapsed = Threads.stopwatch();
         return new Retry(
-                attempts -> Optional.of(pause).filter(it -> elapsed.get().compareTo(limit) < 0));
+                attempts -> elapsed.get().compareTo(limit) < 0 ? Optional.of(pause) : Optional.empty());
     }
 
     /** Allows one attempt more than there are pauses. */

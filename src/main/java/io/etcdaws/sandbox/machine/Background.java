@@ -40,7 +40,7 @@ public final class Background {
                 .thenCompose(response -> response.entity()
                         .toStrict(limit.toMillis(), MAX_BODY_BYTES, system)
                         .thenApply(body -> Optional.of(body.getData().utf8String()))
-                        .thenApply(body -> body.filter(it -> response.status().isSuccess())))
+                        .thenApply(body -> response.status().isSuccess() ? body : Optional.<String>empty()))
                 .toCompletableFuture()
                 .exceptionally(failure -> Optional.empty())
                 .completeOnTimeout(Optional.empty(), limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -66,7 +66,7 @@ final class Cover {
                                         listed.exceptions().stream(),
                                         terms.exceptions.stream().distinct().map(Prefix::of))
                                 .toList()))
-                .or(() -> Optional.of(listed).filter(any -> others.isEmpty()));
+                .or(() -> others.isEmpty() ? Optional.of(listed) : Optional.empty());
     }
 
     private Optional<Terms> coverEach(Collection<List<Key>> groups, int depth) {
@@ -116,8 +116,8 @@ final class Cover {
                 .max()
                 .orElse(0);
         int slash = other.bytes().indexOf('/', shared);
-        return Optional.of(slash < 0 ? other : new Key(other.bytes().substring(0, slash + 1)))
-                .filter(any -> shared < other.bytes().length());
+        Key widest = slash < 0 ? other : new Key(other.bytes().substring(0, slash + 1));
+        return shared < other.bytes().length() ? Optional.of(widest) : Optional.empty();
     }
 
     private static Collection<List<Key>> group(List<Key> keys, ToIntFunction<Key> length) {

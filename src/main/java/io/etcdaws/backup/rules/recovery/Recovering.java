@@ -168,14 +168,16 @@ public record Recovering(
     }
 
     private Optional<Problem> ofShutdown() {
-        return Optional.of(Problem.of("the group is being shut down"))
-                .filter(any -> seen.group().desiredCapacity() == 0);
+        return seen.group().desiredCapacity() == 0
+                ? Optional.of(Problem.of("the group is being shut down"))
+                : Optional.empty();
     }
 
     private Optional<Problem> ofOperatorsRestore() {
-        return restoringOn()
-                .filter(any -> tag().recovery().isEmpty())
-                .map(on -> Problem.of("an operator has begun a restore on " + on));
+        Optional<InstanceId> on = restoringOn();
+        return on.isPresent() && tag().recovery().isEmpty()
+                ? Optional.of(Problem.of("an operator has begun a restore on " + on.get()))
+                : Optional.empty();
     }
 
     private Optional<Problem> ofLoss() {
@@ -294,8 +296,10 @@ public record Recovering(
 
     private Optional<Problem> ofAge(Choice choice, Candidate data) {
         Instant lastUnseen = lastUnseen(choice);
-        Optional<Instant> complete = life.completeUntil(data.version())
-                .filter(any -> data.version().isOf(life.latest().orElseThrow().cluster()));
+        Optional<Instant> proven = life.completeUntil(data.version());
+        boolean isOfLostCluster = proven.isPresent()
+                && data.version().isOf(life.latest().orElseThrow().cluster());
+        Optional<Instant> complete = isOfLostCluster ? proven : Optional.empty();
         Optional<Duration> unproven = unprovenSince(complete, choice);
         if (unproven.filter(this::isWithinMaxLoss).isPresent()) {
             return Optional.empty();
@@ -310,8 +314,9 @@ public record Recovering(
 
     private Optional<Duration> unprovenSince(Optional<Instant> complete, Choice choice) {
         Instant lastUnseen = lastUnseen(choice);
-        return complete.filter(any -> !lastUnseen.equals(Instant.MAX))
-                .map(until -> Duration.between(until, lastUnseen));
+        return lastUnseen.equals(Instant.MAX)
+                ? Optional.empty()
+                : complete.map(until -> Duration.between(until, lastUnseen));
     }
 
     private Recovering afterRestart() {
@@ -355,8 +360,8 @@ public record Recovering(
             return lastServed(unseen, voters().size());
         }
         // The node that began an unfinished recovery has seen the members that were left.
-        Optional<Instant> proven =
-                tag().recovery().filter(any -> restoringOn().isPresent()).map(Recovery::lostAt);
+        Optional<Recovery> recovery = tag().recovery();
+        Optional<Instant> proven = restoringOn().isPresent() ? recovery.map(Recovery::lostAt) : Optional.empty();
         List<Seat> gone = life.members().stream()
                 .filter(it -> it.votes() || ended.has(it))
                 .toList();

@@ -167,10 +167,12 @@ public final class Choice {
      * {@link #limit}, and may have served since the plan was made.
      */
     public Optional<RevisionLimit> ownLimit(Candidate data) {
+        if (intent().terms().giveUpUnreadNodes()) {
+            return Optional.empty();
+        }
         return inventory()
                 .group()
                 .flatMap(seen -> seen.dataDirectory().cluster())
-                .filter(any -> !intent().terms().giveUpUnreadNodes())
                 .map(cluster -> shownOf(cluster, data));
     }
 

@@ -276,10 +276,9 @@ final class Losses {
                         Fix.of("to replay them nevertheless, add " + RestoreCall.ACCEPT_LOSS)));
         Optional<Loss> end = Optional.empty();
         if (intent.until().isBeyond(data.version().revision())) {
-            String why = stop.or(() -> inventory
-                            .whyIncomplete()
-                            .filter(any -> changes.isEmpty())
-                            .map(it -> "etcd-aws " + it))
+            String why = stop.or(() -> changes.isEmpty()
+                            ? inventory.whyIncomplete().map(it -> "etcd-aws " + it)
+                            : Optional.empty())
                     .orElse("no later change is recorded");
             end = Optional.of(new Loss(
                     Need.OTHER_DATA,
@@ -295,7 +294,10 @@ final class Losses {
 
     /** Returns the marks of suspect changes among the revisions that a replay adds. */
     List<ChangeFile> suspectIn(Candidate data) {
-        return inventory.continuationOf(data).filter(any -> data.kind() == Kind.CHANGES).stream()
+        if (data.kind() != Kind.CHANGES) {
+            return List.of();
+        }
+        return inventory.continuationOf(data).stream()
                 .flatMap(it -> it.suspect().stream())
                 .filter(mark -> mark.first() <= data.version().revision())
                 .toList();

@@ -58,9 +58,11 @@ public record Moment(
 
     /** Returns the plan's warning if the last snapshot before the time stands in for the time itself, or empty otherwise. */
     public Optional<String> warning() {
-        return time.filter(any -> !exact)
-                .map(it -> "its cluster has no recorded changes, so this is the last snapshot before " + it
-                        + ". It lacks the writes between the two");
+        if (exact) {
+            return Optional.empty();
+        }
+        return time.map(it -> "its cluster has no recorded changes, so this is the last snapshot before " + it
+                + ". It lacks the writes between the two");
     }
 
     public boolean isLatest() {

@@ -49,8 +49,9 @@ public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> e
 
     /** What may have been meant, if only a key is named. */
     public Optional<Selection> keyAsPrefix() {
-        return key.filter(any -> prefixes.isEmpty())
-                .map(it -> new Selection(Optional.empty(), List.of(Prefix.of(it)), List.of()));
+        return prefixes.isEmpty()
+                ? key.map(it -> new Selection(Optional.empty(), List.of(Prefix.of(it)), List.of()))
+                : Optional.empty();
     }
 
     private static Key endOf(Key prefix) {

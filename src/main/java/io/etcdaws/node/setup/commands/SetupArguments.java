@@ -130,9 +130,10 @@ public final class SetupArguments {
 
     /** The limit is passed on to timeout(1), which reads only one unit. Wrong text stays, for the report of the mistakes. */
     private static String valueOf(Invocation.Given given) {
-        return Optional.of(given.value())
-                .filter(any -> given.name().equals("--restart-etcd"))
-                .flatMap(Durations::parse)
+        if (!given.name().equals("--restart-etcd")) {
+            return given.value();
+        }
+        return Durations.parse(given.value())
                 .filter(limit -> limit.toNanosPart() == 0)
                 .map(limit -> limit.toSecondsPart() == 0 ? limit.toMinutes() + "m" : limit.toSeconds() + "s")
                 .orElse(given.value());
