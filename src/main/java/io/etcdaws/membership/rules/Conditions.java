@@ -352,7 +352,8 @@ public final class Conditions {
         if (refusal.isPresent() && (!tagged || observation.tagRefusal().isPresent())) {
             add(
                     Kind.TAG_REFUSED,
-                    "AWS refuses to tag group " + group.name() + " with its cluster: " + refusal.get().why(),
+                    "AWS refuses to tag group " + group.name() + " with its cluster: "
+                            + refusal.get().why(),
                     "correct this, or set the group's tag (group.cluster-tag) yourself");
         }
     }

@@ -90,10 +90,9 @@ public final class Decider {
             case START_WITH_OWN_DATA ->
                 observation.dataDirectory().holdsData() ? startWithoutOwnQuorum() : startWithUnseenData();
             case JOIN_CLUSTER ->
-                found.withQuorum()
-                        .flatMap(view -> listed.isEmpty()
-                                ? Optional.of(Joining.decide(view, observation, policy))
-                                : Optional.empty());
+                listed.isEmpty()
+                        ? found.withQuorum().map(view -> Joining.decide(view, observation, policy))
+                        : Optional.empty();
             case START_AS_ADDED_MEMBER ->
                 listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
             case REPLACE_LOST_DISK ->

@@ -206,7 +206,9 @@ public record Forming(Observation observation, Policy policy) {
      * has given up another one.
      */
     private Optional<Decision> waitForFirstRestore() {
-        if (policy.restoreFrom().isEmpty() || predecessor().isPresent() || overruledCluster().isPresent()) {
+        if (policy.restoreFrom().isEmpty()
+                || predecessor().isPresent()
+                || overruledCluster().isPresent()) {
             return Optional.empty();
         }
         return policy.restoreFrom()

@@ -119,8 +119,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         if (tagged.isEmpty() || group.expected().size() >= group.desiredInstances()) {
             return Optional.empty();
         }
-        return tagged
-                .filter(tag -> !tag.forming() && !tag.names(view.id()))
+        return tagged.filter(tag -> !tag.forming() && !tag.names(view.id()))
                 .filter(tag -> !policy.givesUp(tag.cluster()))
                 .map(tag -> Wait.untilSafe(
                         "cluster " + tag.cluster() + " to serve",

@@ -101,8 +101,8 @@ public final class Leaving {
         if (notice.isEmpty() || !isSpare(Optional.empty(), view, observation)) {
             return Optional.empty();
         }
-        return notice.map(
-                it -> Wait.forOthers("EC2 to terminate this instance", ruleFor(it).because(SPARE, it.evidence())));
+        return notice.map(it ->
+                Wait.forOthers("EC2 to terminate this instance", ruleFor(it).because(SPARE, it.evidence())));
     }
 
     private static Optional<Leaving> ifNoticed(Observation observation, Policy policy) {

@@ -31,7 +31,7 @@ public record OutsideMembers(
         Map<InstanceId, Instance> instances,
         Observation seen) {
 
-    /** The instances to look up in EC2. A cluster that serves has a better list, see {@link Restoring#whyNotBegin}. */
+    /** Returns the instances to look up in EC2. A cluster that serves has a better list, see {@link Restoring#whyNotBegin}. */
     public static Set<InstanceId> toLookUp(List<Candidate.KnownMember> members, Observation seen) {
         return members.stream()
                 .flatMap(it -> InstanceId.fromName(it.name()).stream())

@@ -37,9 +37,10 @@ public final class Mistakes {
         if (tls == Tls.SEPARATE_AUTHORITIES && options.isProxy()) {
             return Optional.of(ONLY_FOR_MEMBERS);
         }
+        if (tls != Tls.SINGLE_AUTHORITY || options.tlsClient().isEmpty()) {
+            return Optional.empty();
+        }
         return options.tlsAuthority()
-                .filter(source ->
-                        tls == Tls.SINGLE_AUTHORITY && options.tlsClient().isPresent())
                 .map(
                         source -> source
                                 + " contains a single authority, so a client certificate could act as a member. Leave out --tls-client");

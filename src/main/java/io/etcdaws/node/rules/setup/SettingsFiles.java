@@ -40,7 +40,7 @@ public final class SettingsFiles {
      */
     public static Optional<String> allowingToWrite(String directory) {
 
-        return Optional.of(DROP_IN_HEADER + writable(directory)).filter(text -> directory.matches("/\\P{Cntrl}*"));
+        return directory.matches("/\\P{Cntrl}*") ? Optional.of(DROP_IN_HEADER + writable(directory)) : Optional.empty();
     }
 
     /** The drop-in with which a unit waits for the disks of etcd's directories, and may write to them. */

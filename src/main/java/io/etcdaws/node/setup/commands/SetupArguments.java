@@ -6,7 +6,6 @@ import io.etcdaws.platform.cli.Options;
 import io.etcdaws.platform.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The options of {@code setup}. {@link io.etcdaws.node.rules.setup.SetupOptions} gives them their meaning. */
