@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.SnapshotPoint;
 import io.etcdaws.health.server.Metrics;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Agreement;
-import io.etcdaws.model.Condition;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;

@@ -2,10 +2,10 @@ package io.etcdaws.maintenance;
 
 import io.etcdaws.maintenance.rules.DiskRoom;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;

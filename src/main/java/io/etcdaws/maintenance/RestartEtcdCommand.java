@@ -3,7 +3,7 @@ package io.etcdaws.maintenance;
 import io.etcdaws.maintenance.rules.RollingRestart;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Pause;
+import io.etcdaws.model.tag.Pause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;

@@ -2,7 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.membership.rules.BootstrapId;
+import io.etcdaws.membership.rules.initial.BootstrapId;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.etcd.EtcdConfigFile;

@@ -1,10 +1,10 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.rules.Damage;
+import io.etcdaws.membership.rules.data.Damage;
 import io.etcdaws.model.Describe;
-import io.etcdaws.model.StoppedData;
-import io.etcdaws.model.Trial;
-import io.etcdaws.model.Trial.Outcome;
+import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.disk.Trial.Outcome;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.EtcdTool;

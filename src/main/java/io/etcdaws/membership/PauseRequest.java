@@ -1,9 +1,9 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Pause;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.tag.Pause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;

@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.model.Pause;
+import io.etcdaws.model.tag.Pause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Options;

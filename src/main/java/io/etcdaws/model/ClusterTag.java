@@ -2,6 +2,9 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.WantedData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.tag.RevisionLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

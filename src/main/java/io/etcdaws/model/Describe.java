@@ -9,6 +9,7 @@ import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.tag.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,8 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.Trial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

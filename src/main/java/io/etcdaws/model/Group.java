@@ -6,6 +6,7 @@ import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.tag.Pause;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

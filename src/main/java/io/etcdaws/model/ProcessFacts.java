@@ -7,6 +7,7 @@ import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.Pause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.etcdaws.membership.peersfile.EntryFile;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
-import io.etcdaws.model.StoppedData;
+import io.etcdaws.model.disk.StoppedData;
 import io.etcdaws.model.etcd.Database;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.MemberStatus;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.membership.rules.Removal;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.change.Removal;
 import io.etcdaws.model.FoundClusters.Kind;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.round.Round;
 import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.membership.rules.BootstrapIds;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.aws.Instance;

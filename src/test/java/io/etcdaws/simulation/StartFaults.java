@@ -1,8 +1,8 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.rules.Damage;
-import io.etcdaws.model.StoppedData;
-import io.etcdaws.model.Trial;
+import io.etcdaws.membership.rules.data.Damage;
+import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.Trial;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.DataDisk;

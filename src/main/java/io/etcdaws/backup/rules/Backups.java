@@ -1,10 +1,10 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.Condition;
-import io.etcdaws.model.Condition.Kind;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

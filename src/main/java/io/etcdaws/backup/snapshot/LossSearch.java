@@ -3,7 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.CheckResult;
+import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;

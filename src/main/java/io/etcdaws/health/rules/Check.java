@@ -1,8 +1,8 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.CheckName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

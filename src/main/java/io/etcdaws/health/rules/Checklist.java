@@ -2,10 +2,10 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.Checkup.Facts;
-import io.etcdaws.model.CheckName;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.Condition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

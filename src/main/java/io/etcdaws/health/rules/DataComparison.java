@@ -1,12 +1,12 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.membership.rules.comparison.Comparison;
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.health.rules.Checkup.Facts;
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -9,6 +8,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.check.CheckName;
 
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
 record GroupChecks(Observation seen, Facts facts, boolean isMember, Checklist list) {

@@ -1,11 +1,11 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.CheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.etcdaws.health.rules;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.membership.rules.OwnData;
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -13,6 +12,7 @@ import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.check.CheckName;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.model.CheckName;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.Condition;
 import java.util.List;
 import java.util.Optional;
 

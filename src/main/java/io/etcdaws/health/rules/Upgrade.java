@@ -1,8 +1,8 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.check.CheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.ArrayList;
 import java.util.List;

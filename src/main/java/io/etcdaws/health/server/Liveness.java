@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
-import io.etcdaws.membership.round.Round;
-import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.Describe;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,10 +2,10 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.Check;
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.check.CheckName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

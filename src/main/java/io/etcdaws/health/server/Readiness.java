@@ -2,8 +2,8 @@ package io.etcdaws.health.server;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.membership.round.Round;
-import io.etcdaws.membership.round.RoundListener;
+import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.model.Observation;

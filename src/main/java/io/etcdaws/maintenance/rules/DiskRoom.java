@@ -1,10 +1,10 @@
 package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.etcdaws.maintenance.rules.MaintenanceStep.RestartEtcd;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.maintenance.rules.RestartStep.Phase;
-import io.etcdaws.membership.rules.NextLeader;
+import io.etcdaws.membership.rules.change.NextLeader;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.change;
 
-import io.etcdaws.membership.rules.NextLeader;
+import io.etcdaws.membership.rules.change.NextLeader;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.model.etcd.MemberId;

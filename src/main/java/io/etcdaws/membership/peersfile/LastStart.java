@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.StoppedData;
-import io.etcdaws.model.Trial;
+import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.Trial;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.SharedFile;
 import java.io.IOException;

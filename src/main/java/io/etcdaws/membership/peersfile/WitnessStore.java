@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.Witnesses;
+import io.etcdaws.model.disk.Witnesses;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,6 +1,8 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.model.Placements;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;

@@ -1,12 +1,14 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.LocalFiles.Contents;
+import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.round.ports.LocalFiles.Contents;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Examination.Flaw;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.RevisionLimit;
+import io.etcdaws.model.tag.RevisionLimit;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

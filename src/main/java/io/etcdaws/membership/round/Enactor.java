@@ -2,8 +2,10 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.peersfile.ChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.round.LocalFiles.Contents;
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.ports.Actuators;
+import io.etcdaws.membership.round.ports.LocalFiles.Contents;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.TagFailures;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.Describe;

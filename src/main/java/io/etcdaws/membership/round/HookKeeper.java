@@ -2,6 +2,8 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.NoticeWatcher;
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.ports.Actuators;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHook;

@@ -2,6 +2,7 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.aws.Node;
 import java.util.Optional;

@@ -2,7 +2,8 @@ package io.etcdaws.membership.round;
 
 import static io.etcdaws.model.LastSnapshot.mayStopEtcd;
 
-import io.etcdaws.membership.round.Actuators.SnapshotSaver;
+import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.LastSnapshot.Attempt;

@@ -5,6 +5,8 @@ import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.ports.Actuators;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Rule;

@@ -1,9 +1,11 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.round.history.GroupHistory;
+import io.etcdaws.membership.round.history.PendingChanges;
+import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Pause;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
@@ -19,6 +21,7 @@ import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.Pause;
 import io.etcdaws.platform.aws.GroupSource;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,14 +1,15 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.LocalFiles.Contents;
+import io.etcdaws.membership.round.ports.LocalFiles.Contents;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.InitialCluster;
 import java.util.Optional;
 import org.slf4j.Logger;

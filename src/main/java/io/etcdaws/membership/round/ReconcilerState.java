@@ -1,11 +1,11 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.LocalFiles.Contents;
 import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.history.GroupHistory;
+import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.rules.Recheck;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts;
@@ -13,6 +13,7 @@ import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.model.VoteCheck;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,14 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ReconcilerState.Decided;
+import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.time.Instant;

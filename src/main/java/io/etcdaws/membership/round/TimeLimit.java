@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -1,5 +1,7 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.round.ports.Actuators;
+import io.etcdaws.membership.round.ports.RunPorts;
 import io.etcdaws.membership.rules.comparison.Comparison;
 import io.etcdaws.membership.rules.comparison.NewVotes;
 import io.etcdaws.membership.rules.decision.Rule;

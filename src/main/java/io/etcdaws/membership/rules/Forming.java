@@ -10,6 +10,8 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.initial.EtcdsOwnToken;
+import io.etcdaws.membership.rules.initial.InitialClusters;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;

@@ -1,8 +1,11 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.Removal.Verdict;
 import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.membership.rules.advice.OtherIpFamily;
+import io.etcdaws.membership.rules.change.Learners;
+import io.etcdaws.membership.rules.change.Removal;
+import io.etcdaws.membership.rules.change.Removal.Verdict;
+import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;

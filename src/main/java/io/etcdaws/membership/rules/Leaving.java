@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.change.Removal;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;

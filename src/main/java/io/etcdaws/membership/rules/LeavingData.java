@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.data.UnknownFormat;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.LastSnapshot;

@@ -1,6 +1,10 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.Removal.Verdict;
+import io.etcdaws.membership.rules.change.Learners;
+import io.etcdaws.membership.rules.change.Removal;
+import io.etcdaws.membership.rules.change.Removal.Verdict;
+import io.etcdaws.membership.rules.change.Turn;
+import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
@@ -8,6 +12,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Reason;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.initial.InitialClusters;
 import io.etcdaws.membership.rules.lifecycle.RootVolume;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;

@@ -2,13 +2,13 @@ package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.tag.Pause;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.CheckResult;
+import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.Links;

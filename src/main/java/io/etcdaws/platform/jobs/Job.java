@@ -1,6 +1,6 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.Condition;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Settings;
 import java.time.Duration;
 import java.time.Instant;

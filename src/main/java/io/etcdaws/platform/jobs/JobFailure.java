@@ -1,8 +1,8 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;
 

@@ -1,8 +1,8 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.AtExit;

@@ -1,8 +1,8 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Condition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Recovery;
+import io.etcdaws.model.tag.Recovery;
 import io.etcdaws.platform.CommandFailed;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

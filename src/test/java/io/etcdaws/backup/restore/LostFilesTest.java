@@ -16,7 +16,7 @@ import io.etcdaws.backup.snapshot.LossSearch;
 import io.etcdaws.backup.snapshot.Snapshots;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.CheckResult;
+import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.model.Condition;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.etcdaws.backup.record.SnapshotRequests;
 import io.etcdaws.backup.rules.Provenance;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.compare.Comparer;
-import io.etcdaws.membership.round.LocalFiles;
+import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.CheckName;
 import io.etcdaws.platform.datadir.Etcdutl;
 import java.util.List;
 import java.util.Optional;

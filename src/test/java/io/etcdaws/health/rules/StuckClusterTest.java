@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.CheckName;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
@@ -14,6 +13,7 @@ import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.check.CheckName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

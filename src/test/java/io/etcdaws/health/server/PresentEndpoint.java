@@ -7,7 +7,7 @@ import io.etcdaws.RawHttp;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.health.server.ManagementServer.Pages;
 import io.etcdaws.membership.report.Audit;
-import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;

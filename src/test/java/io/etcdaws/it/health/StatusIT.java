@@ -10,7 +10,7 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.model.Pause;
+import io.etcdaws.model.tag.Pause;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -21,7 +21,7 @@ import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Examination.Flaw;
-import io.etcdaws.model.Trial;
+import io.etcdaws.model.disk.Trial;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.membership.peersfile.PlacementFile;
-import io.etcdaws.model.CheckName;
+import io.etcdaws.model.check.CheckName;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,11 +2,12 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.backup.rules.usage.Contents;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.model.Condition;
+import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Placements;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;

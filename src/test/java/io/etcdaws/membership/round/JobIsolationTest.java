@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;

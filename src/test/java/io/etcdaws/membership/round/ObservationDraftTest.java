@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
+import io.etcdaws.membership.round.history.GroupHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;

@@ -8,6 +8,7 @@ import static io.etcdaws.Samples.serving;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.Instance;

@@ -8,7 +8,7 @@ import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.rules.BootstrapId;
+import io.etcdaws.membership.rules.initial.BootstrapId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.initial.BootstrapId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;

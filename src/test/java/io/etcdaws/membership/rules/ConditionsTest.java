@@ -3,8 +3,8 @@ package io.etcdaws.membership.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.Condition;
-import io.etcdaws.model.Condition.Kind;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

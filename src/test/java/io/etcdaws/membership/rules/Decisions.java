@@ -115,7 +115,7 @@ public final class Decisions {
     }
 
     /** Also checks the rule, and a part of the text shown to operators. */
-    static void assertDecides(String rule, String expected, String reason, Scene scene) {
+    public static void assertDecides(String rule, String expected, String reason, Scene scene) {
         Decision decision = scene.decide();
         String text = explanation(decision);
         assertEquals(rule + ": " + expected, decision.reason().rule() + ": " + format(decision), text);
@@ -123,7 +123,7 @@ public final class Decisions {
     }
 
     /** Checks the entries of the peers file, such as {@code a b etcd1=http://10.0.0.3:2380}. */
-    static void assertFile(String entries, Scene scene) {
+    public static void assertFile(String entries, Scene scene) {
         assertEquals(Stream.of(entries.split(" ")).map(Scenario::fileEntry).toList(), file(scene.decide()));
     }
 

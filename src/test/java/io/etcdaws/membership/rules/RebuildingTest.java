@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.initial.BootstrapId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
@@ -9,7 +10,6 @@ import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Pause;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.HoldsData;
@@ -17,7 +17,6 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Periodic;
@@ -33,12 +32,14 @@ import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Sighting;
 import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Database;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.Pause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -323,7 +324,7 @@ public final class Scene {
         return periodic();
     }
 
-    Scene notice(Notice.Kind kind) {
+    public Scene notice(Notice.Kind kind) {
         notice = Optional.of(new Notice(kind, "told so"));
         return this;
     }

@@ -2,7 +2,6 @@ package io.etcdaws.simulation.aws;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
-import io.etcdaws.model.Pause;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -10,6 +9,7 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Pause;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;

@@ -1,11 +1,11 @@
 package io.etcdaws.simulation.checker;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Recovery;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.Recovery;
 import io.etcdaws.simulation.Clients.Write;
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;

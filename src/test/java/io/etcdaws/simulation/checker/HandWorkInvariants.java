@@ -1,11 +1,11 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.Round;
-import io.etcdaws.model.Condition;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Simulation;

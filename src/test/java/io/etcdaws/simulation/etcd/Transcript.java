@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
-import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.model.Observation;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -16,7 +16,7 @@ import io.etcdaws.health.server.Status;
 import io.etcdaws.logging.JsonLayout;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.report.PlanReport;
-import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.etcd.EtcdVersion;

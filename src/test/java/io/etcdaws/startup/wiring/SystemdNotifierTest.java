@@ -5,7 +5,7 @@ import static java.time.Duration.ZERO;
 import static java.util.Optional.empty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.round.Round;
+import io.etcdaws.membership.round.ports.Round;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

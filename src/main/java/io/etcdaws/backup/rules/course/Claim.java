@@ -3,10 +3,10 @@ package io.etcdaws.backup.rules.course;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Recovery;
-import io.etcdaws.model.RevisionLimit;
-import io.etcdaws.model.WantedData;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.WantedData;
 import java.util.Optional;
 
 /**

@@ -2,8 +2,8 @@ package io.etcdaws.backup.rules.course;
 
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.RevisionLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.model.Recovery;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.tag.Recovery;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Instant;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.ChangeFile;
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.model.CheckResult;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;

@@ -2,7 +2,6 @@ package io.etcdaws.membership.rules.advice;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Self;
@@ -13,6 +12,7 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.etcdaws.membership.rules.advice;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.RevisionLimit;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
@@ -11,6 +10,7 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.tag.RevisionLimit;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Condition;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.Comparator;

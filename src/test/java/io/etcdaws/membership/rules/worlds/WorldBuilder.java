@@ -1,9 +1,9 @@
 package io.etcdaws.membership.rules.worlds;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.rules.BootstrapId;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.initial.BootstrapId;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Disk;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Ec2;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Listed;
@@ -26,7 +26,6 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Role;
@@ -40,6 +39,7 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.Node;
 import io.etcdaws.model.aws.Notice;
 import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Database;

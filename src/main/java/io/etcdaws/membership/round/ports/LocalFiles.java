@@ -1,0 +1,179 @@
+package io.etcdaws.membership.round.ports;
+
+import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Placements;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.disk.PeersFileState;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The files on this machine. All calls block, but only {@link #tryData} and {@link #stoppedSnapshot} can take long. */
+public interface LocalFiles {
+    /**
+     * The state of the local files.
+     *
+     * @param peersFile the content of the peers file, if there is one
+     * @param fitsSettings whether the present settings would give the same content, see {@link StoredPeersFile#fits}
+     * @param machine the instance id that the hardware reports, if it does
+     * @param etcdEndedEarly whether etcd exited soon after its last start
+     * @param expiring says if a certificate expires soon
+     * @param configFile etcd's own configuration file; only {@link #read} looks for it
+     * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
+     */
+    record Contents(
+            DataDirectory dataDirectory,
+            Optional<String> peersFile,
+            boolean fitsSettings,
+            Optional<InstanceId> machine,
+            boolean etcdEndedEarly,
+            Optional<Condition> expiring,
+            Optional<EtcdConfigFile> configFile,
+            Placements placements,
+            Set<Address> ownHosts) {
+        public Contents with(Examination found) {
+            return with(dataDirectory.with(found));
+        }
+
+        public Contents atRevision(OptionalLong revision) {
+            return with(dataDirectory.atRevision(revision));
+        }
+
+        private Contents with(DataDirectory data) {
+            return new Contents(
+                    data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile, placements, ownHosts);
+        }
+
+        public Contents with(Optional<EtcdConfigFile> found) {
+            return new Contents(
+                    dataDirectory,
+                    peersFile,
+                    fitsSettings,
+                    machine,
+                    etcdEndedEarly,
+                    expiring,
+                    found,
+                    placements,
+                    ownHosts);
+        }
+
+        /** Returns whether the peers file belongs to this node, and is up to date. A copied disk has another node's file. */
+        public PeersFileState peersFileOf(Node node) {
+            if (!names(node.id())) {
+                return PeersFileState.MISSING;
+            }
+            return storedClusterAt(node.address()).isPresent() && fitsSettings
+                    ? PeersFileState.CURRENT
+                    : PeersFileState.OUTDATED;
+        }
+
+        /**
+         * Returns the state of the peers file for an instance whose address is unknown. A file that cannot be parsed then counts as current, because
+         * no other file can be written.
+         */
+        public PeersFileState peersFileOf(InstanceId instance) {
+            if (!names(instance)) {
+                return PeersFileState.MISSING;
+            }
+            return fitsSettings || storedCluster().isEmpty() ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
+        }
+
+        /** The cluster that the peers file describes. */
+        public Optional<InitialCluster> storedCluster() {
+            return peersFile.flatMap(StoredPeersFile::parse);
+        }
+
+        /** Returns the cluster that the peers file describes, or empty if the file's own peer URL no longer leads to the node with this address. */
+        public Optional<InitialCluster> storedClusterAt(Address address) {
+            return storedCluster().filter(it -> it.mayLeadTo(address, ownHosts));
+        }
+
+        private boolean names(InstanceId instance) {
+            // The option is name=, NAME=" or "name": ", depending on the format.
+            return contains("name\\W{1,4}" + instance.value() + "\\b");
+        }
+
+        private boolean contains(String pattern) {
+            return peersFile
+                    .filter(text -> Pattern.compile(pattern, Pattern.CASE_INSENSITIVE)
+                            .matcher(text)
+                            .find())
+                    .isPresent();
+        }
+    }
+
+    Contents inspect();
+
+    /**
+     * Reads the state of the local files, and loads the current certificates and password for the etcd client.
+     *
+     * @throws Unusable if one of these files cannot be used
+     */
+    Contents read() throws Unusable;
+
+    /** Whether etcd's log has lost entries at its end. etcd would start nevertheless, so this is a reason to examine the data. */
+    boolean hasShortLog();
+
+    /** Starts a scratch etcd with a copy of the data if etcd has just failed with that data. {@link #examine} returns the result. */
+    void tryData();
+
+    /** Reads the data if no etcd uses it, and looks for the reason why etcd has exited. */
+    Examination examine();
+
+    /**
+     * Returns the highest revision of a cluster in the database, or in the database that was set aside last, for example by a failed restore. The
+     * result is 0 if both are missing or damaged, and empty if an etcd runs or they cannot be read.
+     */
+    OptionalLong stoppedRevision(ClusterId cluster);
+
+    /** Reads the database as a snapshot. The stream fails if an etcd uses the database meanwhile. */
+    MemberSnapshot stoppedSnapshot() throws IOException;
+
+    /** Records a rebuild of this member, which counts against the limit on rebuilds. */
+    void recordRebuild(MemberId member) throws IOException;
+
+    /** Takes the lock on the start of etcd, or returns false if another etcd-aws process has it. */
+    boolean tryLock();
+
+    void unlock();
+
+    /** Notes beside etcd's data which instance uses it. */
+    void claim(InstanceId instance);
+
+    /** Stores the placements for later processes. A failure is only logged. */
+    void store(Placements placements);
+
+    /** Notes that this node confirms a restore now. A failure is only logged, because a full disk must not hold up a restore. */
+    void recordConfirmation();
+
+    void allowStart();
+
+    /**
+     * Stops the etcd that runs with the data.
+     *
+     * @return whether no etcd runs any more; false means that its process cannot be found on this machine
+     */
+    boolean endEtcd() throws IOException;
+
+    /** Renames etcd's data, and returns its new path. */
+    String setAside() throws IOException;
+
+    /** A configured file cannot be used. The message names it and the reason. */
+    final class Unusable extends Exception {
+        public Unusable(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+}

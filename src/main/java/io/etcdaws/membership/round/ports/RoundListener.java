@@ -1,0 +1,39 @@
+package io.etcdaws.membership.round.ports;
+
+import io.etcdaws.membership.report.Audit;
+import java.time.Instant;
+import java.util.List;
+
+/** A listener that is notified of rounds, by one actor at a time. It must not block or fail. */
+@FunctionalInterface
+public interface RoundListener {
+    RoundListener NONE = all(List.of());
+
+    default void began(Instant at) {}
+
+    void ended(Round round);
+
+    /** A membership change was tried. */
+    default void onChangeTried(Audit audit) {}
+
+    static RoundListener all(List<RoundListener> listeners) {
+
+        List<RoundListener> each = List.copyOf(listeners);
+        return new RoundListener() {
+            @Override
+            public void began(Instant at) {
+                each.forEach(listener -> listener.began(at));
+            }
+
+            @Override
+            public void ended(Round round) {
+                each.forEach(listener -> listener.ended(round));
+            }
+
+            @Override
+            public void onChangeTried(Audit audit) {
+                each.forEach(listener -> listener.onChangeTried(audit));
+            }
+        };
+    }
+}

@@ -1,0 +1,5 @@
+/** What the tags of the group say about a pause or a restore. */
+@NullMarked
+package io.etcdaws.model.tag;
+
+import org.jspecify.annotations.NullMarked;
