@@ -6,7 +6,7 @@ from pathlib import Path
 
 from support import ROOT
 
-OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/tls.md", ROOT / "docs/take-over.md", ROOT / "docs/limits.md", ROOT / "docs/clients.md")
+OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/tls.md", ROOT / "docs/take-over.md", ROOT / "docs/clients.md")
 
 
 def sections(document: Path) -> dict[str, list[str]]:

@@ -179,13 +179,13 @@ class SecureCluster(Cluster):
         return proxy
 
     def etcdctl_command(self, *arguments: str) -> list[str]:
-        return ["bash", "-ec", block("Start here", "ETCDCTL_CACERT") + 'exec etcdctl "$@"', "bash", *arguments]
+        return ["bash", "-ec", block("Examine a node", "ETCDCTL_CACERT") + 'exec etcdctl "$@"', "bash", *arguments]
 
     def run_block(self, machine: Machine, commands: str, **variables: str) -> str:
         """Runs commands of docs/runbooks.md on a machine."""
         # etcdctl's default timeouts are too short for a busy machine.
         variables |= {"ETCDCTL_COMMAND_TIMEOUT": "30s", "ETCDCTL_DIAL_TIMEOUT": "10s"}
-        return run(*machine.command("bash", "-ec", block("Start here", "ETCDCTL_CACERT") + commands), code=0, text="", timeout=PATIENCE_SECONDS, **variables)
+        return run(*machine.command("bash", "-ec", block("Examine a node", "ETCDCTL_CACERT") + commands), code=0, text="", timeout=PATIENCE_SECONDS, **variables)
 
     @contextlib.contextmanager
     def writing(self, node: Machine) -> Iterator[None]:
@@ -195,7 +195,7 @@ class SecureCluster(Cluster):
         endpoints = ",".join(f"https://{member.address}:2379" for member in self.nodes)
         put = 'key=writes/$BASHPID/$EPOCHREALTIME; etcdctl put $key "" >/dev/null 2>&1 && echo $key $EPOCHREALTIME'
         loops = f"for _ in 1 2 3; do while [[ ! -e /root/enough ]]; do {put}; sleep 1; done & done; wait"
-        writer = node.start("bash", "-c", f"{block('Start here', 'ETCDCTL_CACERT')}export ETCDCTL_ENDPOINTS={endpoints}\n({loops}) >/root/written")
+        writer = node.start("bash", "-c", f"{block('Examine a node', 'ETCDCTL_CACERT')}export ETCDCTL_ENDPOINTS={endpoints}\n({loops}) >/root/written")
         try:
             first = time.time()
             yield

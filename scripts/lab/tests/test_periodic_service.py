@@ -86,7 +86,7 @@ class HealthyClusterTest(SharedClusterTest):
 
     def test_theFirstRunbookCommandsWorkAndPlanAgreesWithTheService(self) -> None:
         # doctor exits with an error, because this cluster has no snapshots.
-        commands = block("Start here", "systemctl status etcd-aws etcd").replace("etcd-aws doctor ", "etcd-aws doctor || true ")
+        commands = block("Examine a node", "systemctl status etcd-aws etcd").replace("etcd-aws doctor ", "etcd-aws doctor || true ")
         told = self.cluster.run_block(self.node, commands)
         for found in ("ok    metadata: ", "FAIL  snapshots: ", "Active: active (running)", "rule:     continue-as-member", "IS LEARNER", "RAFT TERM"):
             self.assertIn(found, told)

@@ -28,7 +28,7 @@ class RestoreTest(unittest.TestCase):
             wait_until(lambda: not cluster.is_healthy(survivor), "quorum is lost")
             self.assertEqual("503", survivor.run("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", READY.format("127.0.0.1")))
             cluster.install(*fresh)
-            cluster.run_block(survivor, block("Quorum lost", "restore latest"))
+            cluster.run_block(survivor, "exec <<<yes\n" + block("Restore the cluster", "restore latest"))
             self.assert_recovered(cluster, "hello")
             self.assertEqual(cluster.id(), cluster.tag().split()[0])
 

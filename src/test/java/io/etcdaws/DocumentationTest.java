@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.typesafe.config.ConfigFactory;
 import io.etcdaws.backup.rules.Backups;
 import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.Metrics;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Agreement;
@@ -36,6 +37,7 @@ class DocumentationTest {
     private static final Pattern METRIC = Pattern.compile("# TYPE etcd_aws_(\\w+) ");
     private static final Pattern RULE = Pattern.compile("(?m)^\\d+\\. <a name=\"([a-z-]+)\">");
     private static final Pattern VARIABLE = Pattern.compile("`(ETCD_AWS_\\w+)`");
+    private static final Pattern VERDICT = Pattern.compile("Level\\.[A-Z]+,\\s+\"([^\"]+)\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern REFERENCE =
             Pattern.compile("(?:[\"']([A-Z][^\"']*)[\"'] in )?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
@@ -74,6 +76,19 @@ class DocumentationTest {
     @Test
     void explainsEveryExitCode() throws IOException {
         assertExplained("operations.md", Stream.of(ExitCode.values()).map(code -> "(?m)^\\| " + code.code() + " \\|"));
+    }
+
+    /** A verdict is a text, so only the source lists all of them. "Serving" alone is never the final verdict. */
+    @Test
+    void givesAnActionForEveryVerdictOfStatus() throws IOException {
+        String file = ClusterVerdict.class.getName().replace('.', '/') + ".java";
+        String source = Files.readString(Path.of("src/main/java", file));
+
+        assertExplained(
+                "runbooks.md",
+                found(VERDICT, source)
+                        .filter(verdict -> !verdict.equals("Serving"))
+                        .map(verdict -> "(?m)^\\| `" + Pattern.quote(verdict) + "` \\| .+ \\| .+ \\|$"));
     }
 
     private static void assertExplained(String page, Stream<String> patterns) throws IOException {
