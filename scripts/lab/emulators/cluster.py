@@ -242,7 +242,7 @@ class SharedClusterTest(unittest.TestCase):
 
 
 def unit_property(machine: Machine, unit: str, name: str) -> str:
-    return machine.run("systemctl", "show", "-P", name, unit).strip()
+    return machine.run("systemctl", "show", "--value", "-p", name, unit).strip()
 
 
 def await_state(machine: Machine, unit: str, state: str) -> None:

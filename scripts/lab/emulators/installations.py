@@ -108,7 +108,7 @@ INSTALLATIONS = {
         programs="/opt/etcd-3.4",
         command="/usr/bin/etcd --config-file /etc/etcd.yaml",
         settings="/etc/etcd.yaml",
-        options={"enable-grpc-gateway": "true", "logger": "zap"},
+        options={"enable-grpc-gateway": "true", "logger": "zap", "auto-compaction-mode": "periodic"},
         before="ln -s /opt/etcd-3.4/etcd /opt/etcd-3.4/etcdctl /usr/bin",
         upgrade="ln -sf /opt/etcd-next/etcd /opt/etcd-next/etcdctl /usr/bin",
     ),

@@ -23,7 +23,8 @@ NO_SETTINGS = re.compile("ts|caller|name|initial-(cluster.*)|member-initialized|
 
 
 def process_of(node: Machine) -> str:
-    return node.run("pgrep", "-x", "etcd").strip()
+    """A drill may run a second etcd."""
+    return node.run("pgrep", "-x", "--oldest", "etcd").strip()
 
 
 def settings_of(node: Machine) -> dict[str, Any]:
