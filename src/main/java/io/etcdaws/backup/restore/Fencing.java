@@ -2,11 +2,11 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.course.Answers;
-import io.etcdaws.backup.rules.course.Claim;
-import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.backup.rules.course.NextStep;
-import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.stages.Answers;
+import io.etcdaws.backup.rules.stages.Claim;
+import io.etcdaws.backup.rules.stages.Course;
+import io.etcdaws.backup.rules.stages.NextStep;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.membership.rules.Restoring;

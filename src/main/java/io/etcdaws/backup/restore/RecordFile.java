@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.course.RequestedData;
-import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RequestedData;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RevisionLimit;

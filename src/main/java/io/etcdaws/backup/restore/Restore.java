@@ -1,11 +1,11 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.course.Claim;
-import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.backup.rules.course.NextStep;
-import io.etcdaws.backup.rules.course.RestoreRecord;
-import io.etcdaws.backup.rules.course.Traces;
+import io.etcdaws.backup.rules.stages.Claim;
+import io.etcdaws.backup.rules.stages.Course;
+import io.etcdaws.backup.rules.stages.NextStep;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.Traces;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.course.NextStep;
-import io.etcdaws.backup.rules.course.Traces;
+import io.etcdaws.backup.rules.stages.NextStep;
+import io.etcdaws.backup.rules.stages.Traces;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.model.Observation;

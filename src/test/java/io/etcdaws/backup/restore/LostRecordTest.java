@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
-import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;

@@ -3,8 +3,8 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.course.RequestedData;
-import io.etcdaws.backup.rules.course.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RequestedData;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.course.Course;
-import io.etcdaws.backup.rules.course.NextStep;
-import io.etcdaws.backup.rules.course.RequestedData;
-import io.etcdaws.backup.rules.course.Traces;
+import io.etcdaws.backup.rules.stages.Course;
+import io.etcdaws.backup.rules.stages.NextStep;
+import io.etcdaws.backup.rules.stages.RequestedData;
+import io.etcdaws.backup.rules.stages.Traces;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.membership.rules.Restoring.Start.Kind;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;

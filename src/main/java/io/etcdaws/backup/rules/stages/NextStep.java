@@ -1,4 +1,4 @@
-package io.etcdaws.backup.rules.course;
+package io.etcdaws.backup.rules.stages;
 
 import io.etcdaws.model.advice.Problem;
 
