@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.typesafe.config.ConfigFactory;
-import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.Metrics;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -55,11 +55,11 @@ class DocumentationTest {
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
         metrics.recording(Optional.of(Samples.recording(Duration.ZERO)));
-        metrics.backups(Backups.after(
+        metrics.backups(BackupStatus.after(
                 Samples.T0,
                 Duration.ofHours(1),
                 "s3://b",
-                newest.map(id -> new SnapshotPoint(id, id.at(), 1)),
+                newest.map(id -> new SnapshotPosition(id, id.at(), 1)),
                 Optional.empty(),
                 Optional.empty()));
 

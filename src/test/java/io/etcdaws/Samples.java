@@ -3,7 +3,7 @@ package io.etcdaws;
 import static java.util.Optional.empty;
 
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
@@ -196,13 +196,13 @@ public final class Samples {
 
     /** Two spans around a gap. */
     public static RecordingHealth recording(Duration behind) {
-        List<Restorable.Span> spans = List.of(
-                new Restorable.Span(T0, T0.plusSeconds(60), 1, 50),
-                new Restorable.Span(T0.plusSeconds(120), T0.plusSeconds(180), 90, 99));
+        List<RestorableRanges.Span> spans = List.of(
+                new RestorableRanges.Span(T0, T0.plusSeconds(60), 1, 50),
+                new RestorableRanges.Span(T0.plusSeconds(120), T0.plusSeconds(180), 90, 99));
         return new RecordingHealth(
                 Duration.ofSeconds(5),
                 Optional.of(behind),
                 Optional.empty(),
-                Optional.of(new Restorable(spans, false)));
+                Optional.of(new RestorableRanges(spans, false)));
     }
 }

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.snapshot.BootstrapMark;
-import io.etcdaws.backup.snapshot.Catalog;
-import io.etcdaws.backup.snapshot.DifferenceMark;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
-import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
@@ -206,7 +206,7 @@ class StoredFormatsTest {
 
     @Test
     void readsASnapshotWithItsDescriptionAndItsDrill() throws IOException {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(STORED.resolve("snapshots")), "etcd-1");
+        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(STORED.resolve("snapshots")), "etcd-1");
         Snapshot expected = new Snapshot(
                 SnapshotId.parse("1e8aba2dfc0e331f/2026-12-26T055006Z").orElseThrow(),
                 Instant.parse("2026-12-26T05:50:06.150612295Z"),
@@ -218,7 +218,7 @@ class StoredFormatsTest {
                         new SnapshotMember("i-00000001", "http://127.141.1.1:2380"),
                         new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
 
-        assertEquals(new Catalog(List.of(expected), List.of(), Map.of()), snapshots.catalog());
+        assertEquals(new SnapshotCatalog(List.of(expected), List.of(), Map.of()), snapshots.catalog());
         assertEquals(Optional.of(expected.id()), snapshots.lastDrilled());
         // Reading to the end checks the data against both checksums.
         try (InputStream data = snapshots.open(expected)) {
@@ -248,7 +248,7 @@ class StoredFormatsTest {
             throws IOException {
         Path store = RELEASED.resolve(commit + "/stored").resolve(directory);
         SnapshotId id = SnapshotId.parse("e352a8fdc4d1ca52/" + time).orElseThrow();
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(store), "etcd-1");
+        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(store), "etcd-1");
         Snapshot snapshot = snapshots.find(id).orElseThrow();
 
         assertEquals(
@@ -269,7 +269,7 @@ class StoredFormatsTest {
 
         assertEquals(
                 List.of(OptionalLong.of(2)),
-                Snapshots.of(store, "etcd-1").catalog().readable().stream()
+                SnapshotRepository.of(store, "etcd-1").catalog().readable().stream()
                         .map(Snapshot::usersVersion)
                         .toList());
     }
@@ -280,17 +280,17 @@ class StoredFormatsTest {
         DataDirectory data = new EtcdData(stored.resolve("differing"), EtcdData.Origin.SETTING, Optional.empty())
                 .inspect()
                 .directory();
-        var group = new StoredGroup(new DirectoryStore(stored.resolve("marked")), "etcd-1");
+        var group = new GroupBackupLocation(new DirectoryStore(stored.resolve("marked")), "etcd-1");
 
         assertTrue(data.differs());
-        assertTrue(new DifferenceMark(group, data.identity().orElseThrow()).exists());
+        assertTrue(new DataDifferenceMarkerFile(group, data.identity().orElseThrow()).exists());
     }
 
     @ParameterizedTest
     @CsvSource({"75dae59c, 5a1d057ceaa49198", "590dd1c4, f8a96306d92d7052", "67242f7f, de71845c5c461dff"})
     void readsWhichClusterHasBegunWithABackup(String commit, String cluster) throws IOException {
         var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/begun"));
-        BootstrapMark mark = new BootstrapMark(new StoredGroup(store, "etcd-2"));
+        BootstrapMarkerFile mark = new BootstrapMarkerFile(new GroupBackupLocation(store, "etcd-2"));
 
         assertTrue(mark.exists());
         // If the mark exists, these calls only compare the cluster.
@@ -311,7 +311,7 @@ class StoredFormatsTest {
                 Optional.of(List.of(
                         "0000000000000000004_4_" + fourthAt + "_0.changes",
                         "0000000000000000005_5_" + fifthAt + "_0.changes")),
-                store.recentAfter("@changes/etcd-1/e352a8fdc4d1ca52/", ChangeFile.after(3)));
+                store.recentAfter("@changes/etcd-1/e352a8fdc4d1ca52/", ChangeFileName.after(3)));
     }
 
     @ParameterizedTest

@@ -1,9 +1,9 @@
 package io.etcdaws.backup;
 
-import io.etcdaws.backup.rules.BackupOwner;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.rules.BackupOwnershipRules;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.observe.BackupSource;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.EarlierBackup;
@@ -26,7 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration limit) implements BackupSource {
     public static EarlierBackupSearch of(Settings settings, ActorSystem<?> system) {
         return new EarlierBackupSearch(
-                self -> SnapshotStores.open(
+                self -> SnapshotStoreFactory.open(
                         settings.snapshots().location().orElseThrow(), settings, self.region(), system),
                 settings.aws().callTimeout());
     }
@@ -48,8 +48,8 @@ public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration
 
     private EarlierBackup list(Node self, Group group) throws IOException {
         try (SnapshotStore store = opener.apply(self)) {
-            return new StoredGroup(store, group.name())
-                    .ownedBy(BackupOwner.of(group))
+            return new GroupBackupLocation(store, group.name())
+                    .ownedBy(BackupOwnershipRules.of(group))
                     .snapshots()
                     .latestCluster()
                     .map(EarlierBackup::of)

@@ -1,4 +1,4 @@
-/** Snapshots and recorded changes, and the ways back. All who read a backup ask {@code Backup}. */
+/** Snapshots and recorded changes, and the ways back. All who read a backup ask {@code BackupReader}. */
 @NullMarked
 package io.etcdaws.backup;
 

@@ -1,14 +1,14 @@
 package io.etcdaws.health;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.restore.BackupLoss;
-import io.etcdaws.backup.snapshot.LossSearch;
+import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup.Stored;
@@ -42,24 +42,24 @@ public record BackupFacts(
 
     /** Tells how the changes of a snapshot's cluster are recorded; empty if they are not. */
     public interface RecordingSource {
-        Optional<RecordingHealth> of(Snapshots snapshots, SnapshotPoint newest)
+        Optional<RecordingHealth> of(SnapshotRepository snapshots, SnapshotPosition newest)
                 throws IOException, CredentialsException;
     }
 
     Stored of(Observation seen) {
         if (settings.snapshots().location().isEmpty()) {
-            return Stored.unread(Backups.NOT_CONFIGURED, Optional.empty());
+            return Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty());
         }
         URI location = settings.snapshots().location().get();
         SnapshotStore store = stores.apply(location);
-        Snapshots snapshots = Snapshots.of(store, seen);
+        SnapshotRepository snapshots = SnapshotRepository.of(store, seen);
         try {
             // A long history takes long to list, so one request first shows whether the store answers.
             Optional<SnapshotId> drilled = within(settings.aws().callTimeout(), location, snapshots::lastDrilled);
             return within(settings.reconcile().timeout(), location, () -> read(seen, location, store, drilled));
         } catch (IOException e) {
             return Stored.unread(
-                    new Backups(Optional.of(location.toString()), Optional.empty(), Optional.empty()),
+                    new BackupStatus(Optional.of(location.toString()), Optional.empty(), Optional.empty()),
                     Optional.of(String.valueOf(e.getMessage())));
         }
     }
@@ -71,14 +71,14 @@ public record BackupFacts(
 
     private Stored read(Observation seen, URI location, SnapshotStore store, Optional<SnapshotId> drilled)
             throws IOException, CredentialsException {
-        Snapshots snapshots = Snapshots.of(store, seen);
+        SnapshotRepository snapshots = SnapshotRepository.of(store, seen);
         Instant now = triesToWrite ? snapshots.now() : Instant.now();
         Optional<ClusterId> serving =
                 SeenCluster.toBackUp(seen).map(it -> it.view().id());
-        Optional<SnapshotPoint> newest = snapshots.newest(
+        Optional<SnapshotPosition> newest = snapshots.newest(
                 snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
         return new Stored(
-                Backups.after(
+                BackupStatus.after(
                         Instant.now(),
                         settings.snapshots().interval(),
                         location.toString(),
@@ -89,7 +89,7 @@ public record BackupFacts(
                 // A group that waits for this backup has no new cluster yet.
                 seen.earlierBackup().cluster().isPresent()
                         ? Optional.empty()
-                        : new BackupInventory(new Backup(snapshots))
+                        : new BackupInventoryBuilder(new BackupReader(snapshots))
                                 .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
                 snapshots.group().filter().orElseThrow().findUnsafeNeighbor(),
                 newest.isEmpty() ? findLoss(snapshots) : Optional.empty(),
@@ -101,8 +101,8 @@ public record BackupFacts(
     }
 
     /** The check of the snapshots has failed already, so the loss only adds advice. */
-    private Optional<BackupLoss> findLoss(Snapshots snapshots) {
-        return new LossSearch(stores, Optional.empty(), Optional.of(snapshots))
+    private Optional<BackupLoss> findLoss(SnapshotRepository snapshots) {
+        return new LostFileSearch(stores, Optional.empty(), Optional.of(snapshots))
                 .run()
                 .flatMap(BackupLoss::foundBy);
     }

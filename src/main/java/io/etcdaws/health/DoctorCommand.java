@@ -1,6 +1,6 @@
 package io.etcdaws.health;
 
-import io.etcdaws.backup.V2Keys;
+import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup;
 import io.etcdaws.health.rules.ClusterVerdict;
@@ -78,9 +78,9 @@ public final class DoctorCommand implements Query {
                 checks.removeIf(earlier -> earlier.name() == compared.name());
                 checks.add(compared);
             });
-            boolean hasV2Keys = V2Keys.exist(session, seen);
+            boolean hasV2Keys = V2KeyDetector.exist(session, seen);
             if (hasV2Keys) {
-                checks.add(Check.warning(CheckName.V2_KEYS, V2Keys.FINDING, Fix.of(V2Keys.FIX)));
+                checks.add(Check.warning(CheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
             }
             EtcdData data = settings.dataDirectory().data();
             session.invocation()

@@ -1,7 +1,7 @@
 package io.etcdaws.health;
 
 import io.etcdaws.backup.EarlierBackupSearch;
-import io.etcdaws.backup.commands.RecordingFacts;
+import io.etcdaws.backup.commands.RecordingHealthReader;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.Check;
@@ -82,7 +82,7 @@ public record HealthCollector(
                 .orElseGet(() -> fromOutside ? PeriodicState.NOT_USED : PeriodicStatus.withoutAnswer(settings));
         ClusterAccess cluster = ClusterAccess.of(session);
         Observation seen = new Examiner(settings).addTo(withEarlierBackup(observed, session), settings.policy());
-        RecordingFacts recording = new RecordingFacts(
+        RecordingHealthReader recording = new RecordingHealthReader(
                 settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
         HealthCollector collector = new HealthCollector(
                 purpose,

@@ -4,7 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.rules.PeriodicState;
 import io.etcdaws.health.server.ManagementServer;
@@ -47,12 +47,12 @@ public record PeriodicStatus(
                         restorable(told)));
     }
 
-    private static Optional<Restorable> restorable(RecordingView told) {
-        List<Restorable.Span> spans = Optional.ofNullable(told.spans()).orElse(List.of()).stream()
-                .map(it -> new Restorable.Span(
+    private static Optional<RestorableRanges> restorable(RecordingView told) {
+        List<RestorableRanges.Span> spans = Optional.ofNullable(told.spans()).orElse(List.of()).stream()
+                .map(it -> new RestorableRanges.Span(
                         Instant.parse(it.from()), Instant.parse(it.to()), it.firstRevision(), it.lastRevision()))
                 .toList();
-        return spans.isEmpty() || told.endsInGap() ? Optional.empty() : Optional.of(new Restorable(spans, false));
+        return spans.isEmpty() || told.endsInGap() ? Optional.empty() : Optional.of(new RestorableRanges(spans, false));
     }
 
     private static Stream<Condition> parse(Shown shown) {

@@ -1,7 +1,7 @@
 package io.etcdaws.health;
 
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.Card;
 import io.etcdaws.health.rules.Check;
 import io.etcdaws.health.rules.Checkup;
@@ -173,19 +173,19 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
 
     private ShownBackup backup() {
         Checkup.Stored stored = facts.stored();
-        Optional<Restorable.Span> last = Stream.concat(
-                        stored.recording().flatMap(RecordingHealth::restorable).flatMap(Restorable::last).stream(),
+        Optional<RestorableRanges.Span> last = Stream.concat(
+                        stored.recording().flatMap(RecordingHealth::restorable).flatMap(RestorableRanges::last).stream(),
                         stored
                                 .backups()
                                 .newest()
                                 .map(it ->
-                                        new Restorable.Span(it.takenAt(), it.takenAt(), it.revision(), it.revision()))
+                                        new RestorableRanges.Span(it.takenAt(), it.takenAt(), it.revision(), it.revision()))
                                 .stream())
-                .max(Comparator.comparingLong(Restorable.Span::lastRevision).thenComparing(Restorable.Span::to));
+                .max(Comparator.comparingLong(RestorableRanges.Span::lastRevision).thenComparing(RestorableRanges.Span::to));
         return new ShownBackup(
                 stored.isKnownTo(policy.role()),
-                last.map(it -> Restorable.Span.roundUp(it.to())).orElse(null),
-                last.map(Restorable.Span::lastRevision).orElse(null),
+                last.map(it -> RestorableRanges.Span.roundUp(it.to())).orElse(null),
+                last.map(RestorableRanges.Span::lastRevision).orElse(null),
                 stored.recording()
                         .flatMap(RecordingHealth::behind)
                         .map(it -> it.plusMillis(999).toSeconds())

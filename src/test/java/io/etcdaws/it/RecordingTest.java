@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.changes.RevisionFinder;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.ClusterId;
 import java.io.IOException;
@@ -63,22 +63,22 @@ public abstract class RecordingTest extends WholeProgramTest {
         Awaitility.await(text).failFast(() -> !program.process().isAlive()).until(() -> hasSaid(program, text));
     }
 
-    public Snapshots store(LabGroup group) {
-        return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+    public SnapshotRepository store(LabGroup group) {
+        return SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
     }
 
-    public ChangeFiles files(LabGroup group, String cluster) {
+    public ChangeFileDirectory files(LabGroup group, String cluster) {
         return store(group).changesOf(ClusterId.parseHex(cluster));
     }
 
-    public static ChangeFile awaitSaved(ChangeFiles files, long revision) {
+    public static ChangeFileName awaitSaved(ChangeFileDirectory files, long revision) {
         return Awaitility.await("revision " + revision + " in the store")
                 .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
                 .orElseThrow();
     }
 
     /** Whether the changes after the cluster's newest snapshot have a hash. */
-    public boolean hasHash(Snapshots store, ClusterId cluster) throws IOException {
+    public boolean hasHash(SnapshotRepository store, ClusterId cluster) throws IOException {
         long base = store.catalog().readable().stream()
                 .filter(it -> it.id().cluster().equals(cluster))
                 .mapToLong(Snapshot::revision)
@@ -93,7 +93,7 @@ public abstract class RecordingTest extends WholeProgramTest {
     /**
      * Repeats a write until the store has a hash, and returns the last revision. A late hash is only saved with a later change.
      */
-    public long writeUntilHashed(Snapshots store, ChangeFiles files, LongSupplier write) {
+    public long writeUntilHashed(SnapshotRepository store, ChangeFileDirectory files, LongSupplier write) {
         return Awaitility.await("a recorded hash")
                 .until(
                         () -> awaitSaved(files, write.getAsLong()).last(),
@@ -104,13 +104,13 @@ public abstract class RecordingTest extends WholeProgramTest {
      * Whether the store proves which revision the cluster had at this time. Once the next change is saved, no more evidence
      * arrives. So if the recorder was too slow, a test must try again with a later time.
      */
-    public static boolean isProven(Snapshots store, Instant time) {
+    public static boolean isProven(SnapshotRepository store, Instant time) {
         List<Snapshot> snapshots = assertDoesNotThrow(() -> store.catalog().readable());
         try {
-            new RevisionFinder(store, snapshots, Instant.now(), Optional.empty(), true)
+            new RevisionAtTimeFinder(store, snapshots, Instant.now(), Optional.empty(), true)
                     .prove(time, Duration.ZERO, progress -> {});
             return true;
-        } catch (RevisionFinder.Unproven e) {
+        } catch (RevisionAtTimeFinder.Unproven e) {
             return false;
         }
     }
@@ -120,7 +120,7 @@ public abstract class RecordingTest extends WholeProgramTest {
     }
 
     /** A cluster of one member, whose changes are being recorded. */
-    public record Recorded(LabGroup group, ChangeFiles files, KeyClient etcd, Processes.Running program) {}
+    public record Recorded(LabGroup group, ChangeFileDirectory files, KeyClient etcd, Processes.Running program) {}
 
     public Recorded recorded() {
         return recorded(groupOf(1).serving());

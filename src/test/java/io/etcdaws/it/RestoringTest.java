@@ -1,6 +1,6 @@
 package io.etcdaws.it;
 
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ClusterTag;
 import java.util.function.Consumer;
@@ -48,8 +48,8 @@ public abstract class RestoringTest extends WholeProgramTest {
         return saveOldAndWriteNew(formedWithStore(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off")));
     }
 
-    public Snapshots store(LabGroup group) {
-        return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+    public SnapshotRepository store(LabGroup group) {
+        return SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
     }
 
     /** Waits until the group's tag names a cluster that has served. Until then, a new node may form an empty one. */

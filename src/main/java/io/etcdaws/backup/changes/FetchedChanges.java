@@ -1,8 +1,8 @@
 package io.etcdaws.backup.changes;
 
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
@@ -33,13 +33,13 @@ public record FetchedChanges(
         long revision,
         Optional<Instant> at,
         long bytes,
-        Optional<RecordedHash> hash,
+        Optional<RecordedKeyHash> hash,
         Optional<Stop> stop) {
 
-    record Copy(ChangeFile file, Path path) {
-        private void read(ClusterId cluster, ChangeListener listener) throws IOException {
+    record Copy(ChangeFileName file, Path path) {
+        private void read(ClusterId cluster, ChangeFileListener listener) throws IOException {
             try (InputStream content = Files.newInputStream(path)) {
-                ChangeReader.read(content, cluster, file, listener);
+                ChangeFileReader.read(content, cluster, file, listener);
             }
         }
     }
@@ -63,17 +63,17 @@ public record FetchedChanges(
      * @param horizon a hole only counts if a file follows that ends before this revision. Older changes than a snapshot's expire
      * @param directory exists, and is the caller's to delete
      */
-    public static FetchedChanges from(ChangeFiles files, long after, Moment until, long horizon, Path directory)
+    public static FetchedChanges from(ChangeFileDirectory files, long after, Moment until, long horizon, Path directory)
             throws IOException {
         return from(files, after, until, horizon, directory, revisions -> {});
     }
 
     /** The same, but it tells by how many revisions each file has led further. */
     public static FetchedChanges from(
-            ChangeFiles files, long after, Moment until, long horizon, Path directory, LongConsumer progress)
+            ChangeFileDirectory files, long after, Moment until, long horizon, Path directory, LongConsumer progress)
             throws IOException {
         List<Copy> copies = new ArrayList<>();
-        try (ChangeFetch fetch = new ChangeFetch(files, after, until, horizon, directory, (copy, from, to) -> {
+        try (ChangeFileFetcher fetch = new ChangeFileFetcher(files, after, until, horizon, directory, (copy, from, to) -> {
             copies.add(copy);
             progress.accept(to - from);
         })) {
@@ -83,9 +83,9 @@ public record FetchedChanges(
 
     /** Passes on each revision once as its file arrives, and keeps no copy. So a day of changes does not fill the disk. */
     public static FetchedChanges passOn(
-            ChangeFiles files, long after, Moment until, Path directory, ChangeListener listener, LongConsumer progress)
+            ChangeFileDirectory files, long after, Moment until, Path directory, ChangeFileListener listener, LongConsumer progress)
             throws IOException {
-        try (ChangeFetch fetch = new ChangeFetch(files, after, until, Long.MAX_VALUE, directory, (copy, from, to) -> {
+        try (ChangeFileFetcher fetch = new ChangeFileFetcher(files, after, until, Long.MAX_VALUE, directory, (copy, from, to) -> {
             copy.read(files.cluster(), new Between(from, to, listener));
             Files.delete(copy.path());
             progress.accept(to - from);
@@ -100,7 +100,7 @@ public record FetchedChanges(
     }
 
     /** Passes on each revision after this one once, in their order. */
-    public void read(long from, ChangeListener listener) throws IOException {
+    public void read(long from, ChangeFileListener listener) throws IOException {
         long passed = from;
         for (Copy copy : copies) {
             if (copy.file().last() > passed) {
@@ -110,13 +110,13 @@ public record FetchedChanges(
         }
     }
 
-    private static final class Between implements ChangeListener {
+    private static final class Between implements ChangeFileListener {
         private final long after;
         private final long last;
-        private final ChangeListener listener;
+        private final ChangeFileListener listener;
         private long revision;
 
-        Between(long after, long last, ChangeListener listener) {
+        Between(long after, long last, ChangeFileListener listener) {
             this.after = after;
             this.last = last;
             this.listener = listener;

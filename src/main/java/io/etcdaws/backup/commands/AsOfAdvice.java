@@ -3,11 +3,11 @@ package io.etcdaws.backup.commands;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.RefusedChoice;
 import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.snapshot.LossSearch;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.LostFileSearch;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.CheckResult;
@@ -81,7 +81,7 @@ record AsOfAdvice(Session session) {
 
     private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
         Optional<BackupLoss> loss = lossBehind(failure);
-        Optional<DataVersion> offered =
+        Optional<DataStateVersion> offered =
                 failure instanceof RefusedChoice it ? it.offered().map(Candidate::version) : Optional.empty();
         return loss.map(it -> request.isPresent()
                         ? it.addedTo(
@@ -126,11 +126,11 @@ record AsOfAdvice(Session session) {
         // The argument of history and undo is a key.
         Optional<URI> url = invocation
                 .value(BackupAccess.FROM)
-                .or(() -> invocation.command().usage().options().contains(SourceOptions.AT)
+                .or(() -> invocation.command().usage().options().contains(RestoreSourceOptions.AT)
                         ? invocation.argument().flatMap(SnapshotLocations::parseArgument)
                         : Optional.empty());
-        Optional<Snapshots> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
-        Optional<CheckResult<BackupLoss>> search = new LossSearch(access::store, url, own).run();
+        Optional<SnapshotRepository> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
+        Optional<CheckResult<BackupLoss>> search = new LostFileSearch(access::store, url, own).run();
         if (search.isPresent() && search.get() instanceof CheckResult.CouldNotRun<BackupLoss> unknown) {
             session.terminal().errors().println(BackupLoss.CANNOT_CHECK + unknown.cause());
         }

@@ -42,12 +42,12 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
                         "snapshot export",
                         "Write a moment of the backup into one file, which etcdutl snapshot restore accepts.")
                 .withDetails("With a URL or a file as its source, it works on any machine that has etcd and its tools.")
-                .withArgument(SourceOptions.LABEL, "The data, as for snapshot restore.")
+                .withArgument(RestoreSourceOptions.LABEL, "The data, as for snapshot restore.")
                 .withArgument("TARGET", "The new file. Only its owner can read it.")
                 .withOptions(
-                        SourceOptions.AT,
-                        SourceOptions.REVISION,
-                        SourceOptions.ACCEPT_LOSS,
+                        RestoreSourceOptions.AT,
+                        RestoreSourceOptions.REVISION,
+                        RestoreSourceOptions.ACCEPT_LOSS,
                         BackupAccess.AS_OF,
                         Options.CONFIG,
                         Options.TIMEOUT)
@@ -67,7 +67,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
         if (name.isBlank() || name.equals("-") || SnapshotLocations.isUrl(name)) {
             throw new Misuse("cannot export to '" + name + "': name a new file");
         }
-        SourceOptions.check(invocation);
+        RestoreSourceOptions.check(invocation);
     }
 
     @Override
@@ -75,11 +75,11 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
 
         Path file = target(session.invocation().arguments().get(1));
         // Nobody is asked, so only the option accepts a loss.
-        Restore.Request request = SourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
+        Restore.Request request = RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
         } catch (CommandFailed e) {
-            throw SourceOptions.withConfiguration(e, session.invocation());
+            throw RestoreSourceOptions.withConfiguration(e, session.invocation());
         }
     }
 

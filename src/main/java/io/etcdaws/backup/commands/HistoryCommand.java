@@ -2,8 +2,8 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.undo.ClusterBackup;
-import io.etcdaws.backup.undo.History;
+import io.etcdaws.backup.undo.CurrentClusterBackup;
+import io.etcdaws.backup.undo.KeyHistory;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Invocation;
@@ -33,13 +33,13 @@ public final class HistoryCommand implements Query {
     @Override
     public Usage usage() {
         return Usage.of("history", "List what changed in keys, and when, to find the moment before a mistake.")
-                .withArgument("KEY", KeyOptions.KEY)
+                .withArgument("KEY", KeySelectionOptions.KEY)
                 .withOptions(
-                        KeyOptions.PREFIX,
-                        KeyOptions.EXCEPT,
-                        KeyOptions.NAMESPACE,
+                        KeySelectionOptions.PREFIX,
+                        KeySelectionOptions.EXCEPT,
+                        KeySelectionOptions.NAMESPACE,
                         SINCE,
-                        KeyOptions.VALUES,
+                        KeySelectionOptions.VALUES,
                         BackupAccess.FROM,
                         BackupAccess.AS_OF,
                         Options.CONFIG,
@@ -57,21 +57,21 @@ public final class HistoryCommand implements Query {
 
     private static Report list(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
         Invocation invocation = session.invocation();
-        KeySet selection = KeyOptions.keys(invocation);
+        KeySet selection = KeySelectionOptions.keys(invocation);
         if (invocation.has(SINCE)
                 && !invocation.has(BackupAccess.FROM)
                 && session.settings().snapshots().location().isEmpty()) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
-                    "--since requires recorded changes, because etcd knows no times, but " + ClusterBackup.NO_LOCATION
+                    "--since requires recorded changes, because etcd knows no times, but " + CurrentClusterBackup.NO_LOCATION
                             + ". Without --since, the changes are listed by revision");
         }
         invocation.value(SINCE).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--since " + it));
         Optional<Instant> since = invocation.value(SINCE).map(TypedTime::instant);
-        KeySources sources = KeySources.open(session);
+        KeyHistorySources sources = KeyHistorySources.open(session);
         HistoryReport report = new HistoryReport(
                 selection, invocation.output() == OutputFormat.TEXT ? Optional.of(session::say) : Optional.empty());
-        new History(selection, invocation.has(KeyOptions.VALUES), report)
+        new KeyHistory(selection, invocation.has(KeySelectionOptions.VALUES), report)
                 .list(sources.backup(), sources.etcd(), since, sources.scratch());
         return report.end();
     }

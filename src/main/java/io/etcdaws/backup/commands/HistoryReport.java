@@ -2,16 +2,16 @@ package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.namespace.ObjectDecoder;
-import io.etcdaws.backup.rules.deletion.Deletion;
-import io.etcdaws.backup.rules.deletion.Deletions;
-import io.etcdaws.backup.rules.deletion.Stamp;
-import io.etcdaws.backup.rules.namespace.Namespace;
-import io.etcdaws.backup.rules.undo.Escapes;
-import io.etcdaws.backup.rules.undo.HistoryEntry;
-import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.namespace.KubernetesObjectDecoder;
+import io.etcdaws.backup.rules.deletion.DeletionEvent;
+import io.etcdaws.backup.rules.deletion.DeletionEventGrouper;
+import io.etcdaws.backup.rules.deletion.ChangeTimestamp;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
+import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.undo.History;
+import io.etcdaws.backup.undo.KeyHistory;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -23,14 +23,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Prints a history line by line, or collects its beginning for JSON. */
-final class HistoryReport implements History.Listener {
+final class HistoryReport implements KeyHistory.Listener {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     /** A JSON document is built in memory. */
     private static final int MOST_JSON_CHARACTERS = 1_000_000;
 
-    private final Deletions deletions;
+    private final DeletionEventGrouper grouper;
     private final Optional<Consumer<String>> lines;
     private final JsonArray changes = new JsonArray();
     private final JsonArray notes = new JsonArray();
@@ -38,12 +38,12 @@ final class HistoryReport implements History.Listener {
     private long count;
 
     HistoryReport(KeySet selection, Optional<Consumer<String>> lines) {
-        this.deletions = new Deletions(selection);
+        this.grouper = new DeletionEventGrouper(selection);
         this.lines = lines;
     }
 
     @Override
-    public void changed(HistoryEntry entry) {
+    public void changed(KeyHistoryEntry entry) {
         count++;
         if (lines.isPresent()) {
             String time = entry.at().map(TIME::format).orElse("time not recorded");
@@ -59,31 +59,31 @@ final class HistoryReport implements History.Listener {
 
     @Override
     public void seen(KeyChange change, Optional<Instant> at) {
-        Key key = Key.of(change.key().toArrayUnsafe());
-        if (!deletions.follows(key)) {
+        EtcdKey key = EtcdKey.of(change.key().toArrayUnsafe());
+        if (!grouper.follows(key)) {
             return;
         }
-        Stamp stamp = new Stamp(change.revision(), at);
+        ChangeTimestamp timestamp = new ChangeTimestamp(change.revision(), at);
         if (change.isDeletion()) {
-            deletions.deleted(stamp, key);
+            grouper.deleted(timestamp, key);
         } else {
-            deletions.written(stamp, key, change.version() == 1, change.lease() != 0, ObjectDecoder.decode(change));
+            grouper.written(timestamp, key, change.version() == 1, change.lease() != 0, KubernetesObjectDecoder.decode(change));
         }
     }
 
-    static JsonObject json(HistoryEntry entry) {
+    static JsonObject json(KeyHistoryEntry entry) {
         JsonObject json = new JsonObject();
         json.addProperty("revision", entry.revision());
         json.addProperty("lastRevision", entry.lastRevision());
         entry.at().ifPresent(at -> json.addProperty("at", TIME.format(at)));
         json.addProperty(
                 entry.keys() == 1 ? "key" : "prefix",
-                Escapes.inAscii(entry.key().toString()));
+                TerminalEscaper.inAscii(entry.key().toString()));
         json.addProperty("written", entry.written());
         json.addProperty("deleted", entry.deleted());
         entry.value()
-                .flatMap(HistoryEntry.Value::text)
-                .ifPresent(text -> json.addProperty("value", Escapes.inAscii(text)));
+                .flatMap(KeyHistoryEntry.Value::text)
+                .ifPresent(text -> json.addProperty("value", TerminalEscaper.inAscii(text)));
         return json;
     }
 
@@ -98,28 +98,28 @@ final class HistoryReport implements History.Listener {
         json.add("changes", changes);
         json.add("notes", notes);
         json.addProperty("truncated", changes.size() < count);
-        Optional<Deletions.Advice> advice = deletions.end();
+        Optional<DeletionEventGrouper.Advice> advice = grouper.end();
         advice.ifPresent(it -> json.add("largestDeletion", toJson(it)));
         return Report.of(
                 advice.map(HistoryReport::describe).orElse(count == 0 ? "found no change of these keys" : ""), json);
     }
 
-    private static JsonObject toJson(Deletions.Advice advice) {
+    private static JsonObject toJson(DeletionEventGrouper.Advice advice) {
         JsonObject json = new JsonObject();
         json.addProperty("revision", advice.deletion().firstRevision());
         json.addProperty("lastRevision", advice.deletion().lastRevision());
         json.addProperty("deleted", advice.deletion().count());
-        json.addProperty("wayBack", Escapes.inAscii(advice.command().line()));
+        json.addProperty("wayBack", TerminalEscaper.inAscii(advice.command().line()));
         json.addProperty("exact", advice.isExact());
         return json;
     }
 
-    private static String describe(Deletions.Advice advice) {
-        Deletion deletion = advice.deletion();
+    private static String describe(DeletionEventGrouper.Advice advice) {
+        DeletionEvent deletion = advice.deletion();
         String event = deletion.firstRevision() == deletion.lastRevision()
                 ? ""
                 : "Revisions " + deletion.firstRevision() + " to " + deletion.lastRevision() + " are one deletion of "
-                        + deletion.namespace().map(Namespace::toString).orElse(UndoReport.keys(deletion.count()))
+                        + deletion.namespace().map(NamespaceKeys::toString).orElse(UndoReport.keys(deletion.count()))
                         + ".\n";
         return event
                 + (advice.isExact()

@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.Inspection;
 import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Invocation;
@@ -39,7 +39,7 @@ public final class InspectCommand implements Query {
                 .withDetails(
                         "It reads the descriptions and the last changes, and needs no etcd. It fails if they show that a restore would require "
                                 + RestoreCall.ACCEPT_LOSS + ".")
-                .withOptions(BackupAccess.FROM, SourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, Options.CONFIG)
+                .withOptions(BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, Options.CONFIG)
                 .withExample(
                         "snapshot inspect --from s3://my-bucket/etcd/production",
                         "Check a backup before a new group begins with it.");
@@ -58,7 +58,7 @@ public final class InspectCommand implements Query {
         URI url = invocation.value(BackupAccess.FROM).orElseThrow();
         RestoreCall call = RestoreCall.of(url.toString())
                 .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
-                .acceptingLoss(invocation.has(SourceOptions.ACCEPT_LOSS))
+                .acceptingLoss(invocation.has(RestoreSourceOptions.ACCEPT_LOSS))
                 .exportingTo(EXPORTED);
         Restore.Request request = new Restore.Request(
                 call, Optional.of(url), true, session.settings().reconcile().timeout(), "");
@@ -68,7 +68,7 @@ public final class InspectCommand implements Query {
                             same -> Inspection.of(RestorePorts.of(same), request, scratch.path()),
                             Optional.of(request)));
         } catch (CommandFailed e) {
-            throw SourceOptions.withConfiguration(e, invocation);
+            throw RestoreSourceOptions.withConfiguration(e, invocation);
         }
     }
 
@@ -77,7 +77,7 @@ public final class InspectCommand implements Query {
         Map<String, Object> json =
                 new TreeMap<>(Map.of("data", found.data().description(), "warnings", found.warnings()));
         found.snapshot().ifPresent(snapshot -> {
-            DataVersion last = found.data().version();
+            DataStateVersion last = found.data().version();
             lines.add("last moment: " + last.at().truncatedTo(ChronoUnit.SECONDS) + ", revision " + last.revision());
             lines.add("etcd: " + snapshot.etcdVersion());
             lines.add("database: " + snapshot.size() + " bytes");

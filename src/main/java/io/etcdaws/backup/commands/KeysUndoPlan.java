@@ -1,6 +1,6 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -30,7 +30,7 @@ record KeysUndoPlan(UndoReport report, KeySpace etcd) implements UndoPlan {
 
     @Override
     public Report apply(Consumer<String> progress) {
-        Undo undo = new Undo(etcd, progress);
+        UndoWriter undo = new UndoWriter(etcd, progress);
         try {
             undo.apply(report.difference());
             return report.ofResult(undo);

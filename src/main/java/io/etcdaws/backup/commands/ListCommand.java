@@ -2,9 +2,9 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.snapshot.Catalog;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
@@ -50,13 +50,13 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
 
     private Report list(Session session) throws CommandFailed, IOException, CredentialsException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
-        Snapshots snapshots = opened.backup().files();
-        Catalog catalog = opened.backup().catalog();
+        SnapshotRepository snapshots = opened.backup().files();
+        SnapshotCatalog catalog = opened.backup().catalog();
         opened.backup().incomplete().forEach(session.terminal().errors()::println);
         List<String> lines = new ArrayList<>(
                 catalog.readable().stream().map(Snapshot::summary).toList());
         if (session.invocation().output() == OutputFormat.TEXT) {
-            RecordingFacts facts = new RecordingFacts(
+            RecordingHealthReader facts = new RecordingHealthReader(
                     session.settings(),
                     ClusterAccess.of(session),
                     opened.seen(),
@@ -71,7 +71,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
     }
 
     /** Changes that cannot be listed must not hide the snapshots. */
-    private static Optional<String> describeChanges(RecordingFacts facts, Snapshots snapshots, ClusterId cluster)
+    private static Optional<String> describeChanges(RecordingHealthReader facts, SnapshotRepository snapshots, ClusterId cluster)
             throws CredentialsException {
         try {
             return facts.of(snapshots, cluster).map(RecordingHealth::summary);

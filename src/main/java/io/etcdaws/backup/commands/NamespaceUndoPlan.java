@@ -3,15 +3,15 @@ package io.etcdaws.backup.commands;
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.namespace.NamespaceUndo;
-import io.etcdaws.backup.namespace.PastNamespace;
-import io.etcdaws.backup.rules.namespace.CollectorState;
-import io.etcdaws.backup.rules.namespace.KubeObject;
-import io.etcdaws.backup.rules.namespace.NamespacePlan;
-import io.etcdaws.backup.rules.namespace.ObjectKey;
-import io.etcdaws.backup.rules.namespace.Obstacle;
-import io.etcdaws.backup.rules.namespace.Setback;
-import io.etcdaws.backup.rules.undo.Escapes;
-import io.etcdaws.backup.rules.undo.UndoCall;
+import io.etcdaws.backup.namespace.NamespaceAtRevision;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
+import io.etcdaws.backup.rules.namespace.KubernetesObject;
+import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
+import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
+import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
+import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -44,18 +44,18 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
 
     @Override
     public Report describe() {
-        PastNamespace past = difference.past();
-        NamespacePlan plan = difference.plan();
+        NamespaceAtRevision past = difference.past();
+        NamespaceObjectSelection plan = difference.plan();
         List<String> lines = new ArrayList<>();
         lines.add("Back to revision " + past.revision() + " of " + past.namespace() + ", read from " + past.source()
                 + ".");
-        Map<String, Long> kinds = byKind(plan.missing().stream().map(KubeObject::key));
+        Map<String, Long> kinds = byKind(plan.missing().stream().map(KubernetesObject::key));
         lines.add(
                 kinds.isEmpty() ? "There is no object to bring back." : "Bring back " + objects(plan.missing()) + ":");
         listKinds(kinds, lines);
         List<Omitted> omitted = new ArrayList<>();
         plan.omissions().stream()
-                .collect(Collectors.groupingBy(NamespacePlan.Omission::obstacle, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(NamespaceObjectSelection.Omission::obstacle, TreeMap::new, Collectors.toList()))
                 .forEach((obstacle, all) -> omitted.add(listOmitted(obstacle, all, lines)));
         if (!plan.existing().isEmpty()) {
             lines.add("Keep " + objects(plan.existing()) + " that the namespace has already.");
@@ -82,13 +82,13 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         return Report.of(lines, json);
     }
 
-    private static Omitted listOmitted(Obstacle obstacle, List<NamespacePlan.Omission> all, List<String> lines) {
-        Map<String, Long> kinds = byKind(all.stream().map(NamespacePlan.Omission::key));
+    private static Omitted listOmitted(ObjectSkipReason obstacle, List<NamespaceObjectSelection.Omission> all, List<String> lines) {
+        Map<String, Long> kinds = byKind(all.stream().map(NamespaceObjectSelection.Omission::key));
         List<String> names = all.stream()
                 .map(it -> it.key() + (it.detail().isEmpty() ? "" : " (" + it.detail() + ")"))
                 .toList();
         lines.add("These stay away, because " + obstacle.explanation() + ":");
-        if (obstacle == Obstacle.EXPIRES || obstacle == Obstacle.REPLACED_BY_CONTROLLER) {
+        if (obstacle == ObjectSkipReason.EXPIRES || obstacle == ObjectSkipReason.REPLACED_BY_CONTROLLER) {
             listKinds(kinds, lines);
         } else {
             list(names, lines);
@@ -96,8 +96,8 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         return new Omitted(Describe.name(obstacle), obstacle.explanation(), kinds, forJson(names));
     }
 
-    private static Map<String, Long> byKind(Stream<ObjectKey> keys) {
-        return keys.collect(Collectors.groupingBy(ObjectKey::kind, TreeMap::new, Collectors.counting()));
+    private static Map<String, Long> byKind(Stream<KubernetesObjectKey> keys) {
+        return keys.collect(Collectors.groupingBy(KubernetesObjectKey::kind, TreeMap::new, Collectors.counting()));
     }
 
     private static void listKinds(Map<String, Long> kinds, List<String> lines) {
@@ -114,7 +114,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     private static List<String> forJson(List<?> names) {
         return names.stream()
                 .limit(MOST_IN_JSON)
-                .map(it -> Escapes.inAscii(it.toString()))
+                .map(it -> TerminalEscaper.inAscii(it.toString()))
                 .toList();
     }
 
@@ -153,20 +153,20 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     }
 
     private Report result(NamespaceUndo.Result result) {
-        SortedMap<Setback, List<KubeObject>> lost = result.lost();
-        NamespacePlan plan = difference.plan();
+        SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = result.lost();
+        NamespaceObjectSelection plan = difference.plan();
         JsonObject json = describe().json().getAsJsonObject();
-        List<ObjectKey> keys = lost.values().stream()
+        List<KubernetesObjectKey> keys = lost.values().stream()
                 .flatMap(List::stream)
-                .map(KubeObject::key)
+                .map(KubernetesObject::key)
                 .toList();
         json.add("didNotStay", Json.tree(forJson(keys)));
         json.addProperty("garbageCollector", Describe.name(result.collector()));
         List<String> lines = new ArrayList<>();
         if (!lost.isEmpty()) {
-            lost.forEach((setback, objects) -> {
-                lines.add("These " + setback.description() + ":");
-                list(objects.stream().map(KubeObject::key).toList(), lines);
+            lost.forEach((failure, objects) -> {
+                lines.add("These " + failure.description() + ":");
+                list(objects.stream().map(KubernetesObject::key).toList(), lines);
             });
             return Report.of(lines, json)
                     .failing(
@@ -177,7 +177,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         }
         Optional<Problem> doubt = result.collector().doubt(again());
         lines.add("Brought back " + objects(plan.missing()) + "." + (doubt.isEmpty() ? " All have stayed." : "")
-                + (result.collector() == CollectorState.STOPPED
+                + (result.collector() == GarbageCollectorState.STOPPED
                         ? " kube-controller-manager is stopped, so start it now."
                         : "")
                 + (difference.changed().isEmpty()
@@ -185,7 +185,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                         : " Did not revert "
                                 + Describe.count(difference.changed().size(), "changed object") + "."));
         difference.warnings().forEach(it -> lines.add("Warning: " + it));
-        List<NamespacePlan.Omission> needed = plan.omissions().stream()
+        List<NamespaceObjectSelection.Omission> needed = plan.omissions().stream()
                 .filter(it -> it.obstacle().needsOperator())
                 .toList();
         Report report = Report.of(lines, json);
@@ -199,7 +199,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                                 Fix.of("solve what the plan says is in the way, then run", again())));
     }
 
-    private UndoCall again() {
+    private UndoCommandLine again() {
         return difference.past().namespace().undoCommand(difference.past().revision());
     }
 }

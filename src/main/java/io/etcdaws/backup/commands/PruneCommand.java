@@ -1,10 +1,10 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.snapshot.Catalog;
-import io.etcdaws.backup.snapshot.Pruning;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.snapshot.BackupPruning;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 
 /** Deletes old snapshots. */
 public final class PruneCommand implements Change<PruneCommand.Plan> {
-    record Plan(Pruning pruning, List<Pruning.Changes> changes) {}
+    record Plan(BackupPruning pruning, List<BackupPruning.Changes> changes) {}
 
-    private record Unneeded(List<String> unneeded, List<Pruning.Changes> unneededChanges) {}
+    private record Unneeded(List<String> unneeded, List<BackupPruning.Changes> unneededChanges) {}
 
-    private record Deleted(List<String> deleted, List<Pruning.Changes> deletedChanges) {}
+    private record Deleted(List<String> deleted, List<BackupPruning.Changes> deletedChanges) {}
 
     @Override
     public Usage usage() {
@@ -53,12 +53,12 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
                 .retention()
                 .orElseThrow(() -> new ConfigurationException(ChangesPart.NO_PRUNING));
         ClusterAccess cluster = ClusterAccess.of(session);
-        Snapshots snapshots =
+        SnapshotRepository snapshots =
                 BackupAccess.of(session).present(BackupAccess.of(session).location(), cluster.observe());
         return session.progress("Finding what is no longer needed").during(() -> {
             Instant now = snapshots.now();
-            Catalog catalog = new Backup(snapshots, session::progress).catalog();
-            Pruning pruning = new Pruning(snapshots, catalog, retention, now);
+            SnapshotCatalog catalog = new BackupReader(snapshots, session::progress).catalog();
+            BackupPruning pruning = new BackupPruning(snapshots, catalog, retention, now);
             return new Plan(pruning, pruning.unneededChanges());
         });
     }
@@ -69,7 +69,7 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
                 .map(SnapshotId::toString)
                 .toList();
         List<String> lines = Stream.concat(
-                        plan.changes().stream().map(Pruning.Changes::toString),
+                        plan.changes().stream().map(BackupPruning.Changes::toString),
                         plan.pruning().unneededSnapshots().stream().map(plan.pruning()::describe))
                 .map(it -> "would delete " + it)
                 .toList();
@@ -80,7 +80,7 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
     @Override
     public Report apply(Plan plan, Session session) {
         Deleted done = new Deleted(new ArrayList<>(), new ArrayList<>());
-        long files = plan.changes().stream().mapToLong(Pruning.Changes::files).sum()
+        long files = plan.changes().stream().mapToLong(BackupPruning.Changes::files).sum()
                 + 2L * plan.pruning().unneededSnapshots().size();
         Progress progress = session.progress("Deleting").counting("files", OptionalLong.of(files));
         try {

@@ -45,17 +45,17 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
                         "Restore a snapshot on this node as a new cluster. The other nodes then join by"
                                 + " themselves. Data that is replaced is set aside, never deleted.")
                 .withArgument(
-                        SourceOptions.LABEL,
+                        RestoreSourceOptions.LABEL,
                         "latest: the newest data on any node, or the newest snapshot with the changes after it."
                                 + " With --replace on a cluster that serves, latest is the last snapshot without the later changes,"
                                 + " unless you add --at or --revision. Other sources: a snapshot's id, as listed; an instance's id, for"
                                 + " the data of its etcd; a file, also compressed; an s3:// or file:// URL of a file or of another"
                                 + " group's snapshots; or - for standard input.")
                 .withOptions(
-                        SourceOptions.AT,
-                        SourceOptions.REVISION,
+                        RestoreSourceOptions.AT,
+                        RestoreSourceOptions.REVISION,
                         REPLACE,
-                        SourceOptions.ACCEPT_LOSS,
+                        RestoreSourceOptions.ACCEPT_LOSS,
                         YES,
                         BackupAccess.AS_OF,
                         Options.CONFIG,
@@ -74,18 +74,18 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
 
     @Override
     public void check(Invocation invocation) throws Misuse {
-        SourceOptions.check(invocation);
+        RestoreSourceOptions.check(invocation);
     }
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
         Restore.Request request =
-                SourceOptions.request(session, call -> call.replacing(invocation.has(REPLACE)), invocation.has(YES));
+                RestoreSourceOptions.request(session, call -> call.replacing(invocation.has(REPLACE)), invocation.has(YES));
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
         } catch (CommandFailed e) {
-            throw SourceOptions.withConfiguration(e, invocation);
+            throw RestoreSourceOptions.withConfiguration(e, invocation);
         }
     }
 
@@ -132,7 +132,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
             ClusterId restored = plan.restore().apply(plan.steps());
             return Report.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
         } catch (CommandFailed e) {
-            throw SourceOptions.withConfiguration(e, session.invocation());
+            throw RestoreSourceOptions.withConfiguration(e, session.invocation());
         } finally {
             lastWords.withdraw();
         }

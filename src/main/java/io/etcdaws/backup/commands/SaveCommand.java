@@ -1,12 +1,12 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.V2Keys;
+import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.OwnDataCheck;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.rules.SnapshotTurn;
-import io.etcdaws.backup.snapshot.Confirmer;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
@@ -68,7 +68,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
             throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
         }
         ClusterAccess cluster = ClusterAccess.of(session);
-        if (session.invocation().has(IF_UPGRADING) && !SnapshotTurn.mayBeUpgrading(cluster.observe())) {
+        if (session.invocation().has(IF_UPGRADING) && !SnapshotSchedule.mayBeUpgrading(cluster.observe())) {
             return new Skip();
         }
         if (file.isPresent()) {
@@ -111,15 +111,15 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
 
     private Report carryOut(Plan plan, Session session) throws IOException, CredentialsException {
         if (plan instanceof ToFile to) {
-            return V2Keys.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
+            return V2KeyDetector.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
         }
-        return plan instanceof ToStore to ? V2Keys.addTo(save(to, session), session, to.seen()) : describe(plan);
+        return plan instanceof ToStore to ? V2KeyDetector.addTo(save(to, session), session, to.seen()) : describe(plan);
     }
 
     private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
         Path file = plan.file();
         try (MemberSnapshot member = cluster.snapshot(plan.seen().self().address())) {
-            Snapshots.saveFile(member, file);
+            SnapshotRepository.saveFile(member, file);
             return Report.of(
                     "saved " + file + ": revision " + member.revision(),
                     new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
@@ -132,11 +132,11 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     }
 
     private static Report save(ToStore plan, Session session) throws IOException, CredentialsException {
-        Snapshots snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
+        SnapshotRepository snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
         Instant now = snapshots.now();
-        Provenance provenance = Provenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
+        SnapshotProvenance provenance = SnapshotProvenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
         return snapshots
-                .from(provenance, Confirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
+                .from(provenance, SnapshotConfirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
                 .saveFrom(
                         () -> ClusterAccess.of(session)
                                 .snapshot(plan.seen().self().address()),

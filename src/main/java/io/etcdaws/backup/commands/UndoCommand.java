@@ -1,14 +1,14 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.undo.Selection;
-import io.etcdaws.backup.undo.ClusterBackup;
-import io.etcdaws.backup.undo.Difference;
-import io.etcdaws.backup.undo.Past;
+import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.undo.CurrentClusterBackup;
+import io.etcdaws.backup.undo.KeyDifference;
+import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -55,15 +55,15 @@ public final class UndoCommand implements Change<UndoPlan> {
                         "It reads etcd's own history, or the backup if that was compacted. It leaves keys with a lease alone, and never"
                                 + " overwrites a key that somebody changes meanwhile. If it is interrupted, run it again."
                                 + " With --namespace, it brings back deleted objects while the controllers run, and checks that they stay.")
-                .withArgument("KEY", KeyOptions.KEY)
+                .withArgument("KEY", KeySelectionOptions.KEY)
                 .withOptions(
-                        KeyOptions.PREFIX,
-                        KeyOptions.EXCEPT,
-                        KeyOptions.NAMESPACE,
+                        KeySelectionOptions.PREFIX,
+                        KeySelectionOptions.EXCEPT,
+                        KeySelectionOptions.NAMESPACE,
                         AT,
                         REVISION,
                         DELETE_NEW,
-                        KeyOptions.VALUES,
+                        KeySelectionOptions.VALUES,
                         YES,
                         BackupAccess.AS_OF,
                         Options.CONFIG,
@@ -80,12 +80,12 @@ public final class UndoCommand implements Change<UndoPlan> {
 
     @Override
     public void check(Invocation invocation) throws Misuse {
-        KeySet keys = KeyOptions.keys(invocation);
-        if (keys instanceof Namespace && (invocation.has(DELETE_NEW) || invocation.has(KeyOptions.VALUES))) {
+        KeySet keys = KeySelectionOptions.keys(invocation);
+        if (keys instanceof NamespaceKeys && (invocation.has(DELETE_NEW) || invocation.has(KeySelectionOptions.VALUES))) {
             throw new Misuse(
                     "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
         }
-        if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof Selection)) {
+        if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof KeySelection)) {
             throw new Misuse("name the moment with either --at or --revision. The command history shows both");
         }
     }
@@ -97,41 +97,41 @@ public final class UndoCommand implements Change<UndoPlan> {
 
     private static UndoPlan compare(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
         Invocation invocation = session.invocation();
-        KeySet keys = KeyOptions.keys(invocation);
+        KeySet keys = KeySelectionOptions.keys(invocation);
         Optional<Instant> time = invocation.value(AT).map(TypedTime::instant);
         if (time.filter(Instant.now()::isBefore).isPresent()) {
             throw new Misuse("--at: " + time.get() + " is in the future");
         }
         invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
-        KeySources sources = KeySources.open(session);
+        KeyHistorySources sources = KeyHistorySources.open(session);
         KeySpace etcd = sources.requireEtcd();
         Instant now = Instant.now();
         long present = etcd.revision();
         Optional<Long> revision = time.isPresent()
                 ? Optional.of(requireBackup(sources)
-                        .revisionAt(time.get(), now, present, RevisionFinder.FOR_THE_RECORDER, session::say))
+                        .revisionAt(time.get(), now, present, RevisionAtTimeFinder.FOR_THE_RECORDER, session::say))
                 : invocation.value(REVISION);
         if (time.isEmpty() && revision.orElse(present) > present) {
             throw new Misuse("--revision: etcd is only at revision " + present);
         }
-        if (keys instanceof Namespace namespace) {
-            Past.Reader reader = new Past.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
+        if (keys instanceof NamespaceKeys namespace) {
+            KeysAtRevision.Reader reader = new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
             return new NamespaceUndoPlan(NamespaceDifference.find(namespace, revision, reader), etcd);
         }
-        Difference.Request request = new Difference.Request(
-                (Selection) keys,
+        KeyDifference.Request request = new KeyDifference.Request(
+                (KeySelection) keys,
                 revision.orElseThrow(),
                 invocation.has(DELETE_NEW),
-                invocation.has(KeyOptions.VALUES));
-        Difference difference = Difference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
+                invocation.has(KeySelectionOptions.VALUES));
+        KeyDifference difference = KeyDifference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
         return new KeysUndoPlan(new UndoReport(difference, present), etcd);
     }
 
-    private static ClusterBackup requireBackup(KeySources sources) throws CommandFailed {
+    private static CurrentClusterBackup requireBackup(KeyHistorySources sources) throws CommandFailed {
         return sources.backup()
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
-                        "--at requires recorded changes, because etcd knows no times, but " + ClusterBackup.NO_LOCATION
+                        "--at requires recorded changes, because etcd knows no times, but " + CurrentClusterBackup.NO_LOCATION
                                 + ". Find the revision with the command history, and use --revision"));
     }
 

@@ -2,11 +2,11 @@ package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.undo.Escapes;
-import io.etcdaws.backup.rules.undo.Treatment;
-import io.etcdaws.backup.rules.undo.UndoCall;
-import io.etcdaws.backup.undo.Difference;
-import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
+import io.etcdaws.backup.rules.undo.KeyUndoAction;
+import io.etcdaws.backup.rules.undo.UndoCommandLine;
+import io.etcdaws.backup.undo.KeyDifference;
+import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
@@ -21,17 +21,17 @@ import java.util.stream.Stream;
  *
  * @param present etcd's revision when the plan was made
  */
-record UndoReport(Difference difference, long present) {
+record UndoReport(KeyDifference difference, long present) {
     Report ofPlan() {
         List<String> lines = new ArrayList<>();
         lines.add("Back to revision " + difference.request().revision() + ", read from " + difference.source()
                 + ". etcd is at revision " + present + ".");
-        for (Treatment treatment : Treatment.values()) {
-            long count = difference.count(treatment);
+        for (KeyUndoAction action : KeyUndoAction.values()) {
+            long count = difference.count(action);
             if (count > 0) {
-                lines.add(heading(treatment, count) + ":");
-                difference.listed(treatment).forEach(it -> list(it, lines));
-                addRest(count - difference.listed(treatment).size(), lines);
+                lines.add(heading(action, count) + ":");
+                difference.listed(action).forEach(it -> list(it, lines));
+                addRest(count - difference.listed(action).size(), lines);
             }
         }
         lines.add(keys(difference.writeCount()) + " to change, " + difference.sameCount() + " already as then.");
@@ -39,8 +39,8 @@ record UndoReport(Difference difference, long present) {
             lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(present))
                     .lines());
         }
-        if (difference.sameCount() == 0 && Stream.of(Treatment.values()).allMatch(it -> difference.count(it) == 0)) {
-            Difference.Request request = difference.request();
+        if (difference.sameCount() == 0 && Stream.of(KeyUndoAction.values()).allMatch(it -> difference.count(it) == 0)) {
+            KeyDifference.Request request = difference.request();
             request.selection()
                     .keyAsPrefix()
                     .ifPresent(all -> lines.addAll(Fix.of(
@@ -52,8 +52,8 @@ record UndoReport(Difference difference, long present) {
         return Report.of(lines, json());
     }
 
-    private static String heading(Treatment treatment, long count) {
-        return switch (treatment) {
+    private static String heading(KeyUndoAction action, long count) {
+        return switch (action) {
             case BRING_BACK -> "Bring back " + keys(count) + ", deleted since";
             case REVERT -> "Revert " + keys(count) + ", changed since";
             case DELETE -> "Delete " + keys(count) + ", created since";
@@ -63,8 +63,8 @@ record UndoReport(Difference difference, long present) {
         };
     }
 
-    private static String field(Treatment treatment) {
-        return switch (treatment) {
+    private static String field(KeyUndoAction action) {
+        return switch (action) {
             case BRING_BACK -> "bringBack";
             case REVERT -> "revert";
             case DELETE -> "delete";
@@ -74,7 +74,7 @@ record UndoReport(Difference difference, long present) {
         };
     }
 
-    private static void list(Difference.Listed entry, List<String> lines) {
+    private static void list(KeyDifference.Listed entry, List<String> lines) {
         lines.add("  " + entry.key().quoted());
         entry.now().ifPresent(it -> lines.add("    now:  " + it));
         entry.then().ifPresent(it -> lines.add("    then: " + it));
@@ -95,19 +95,19 @@ record UndoReport(Difference difference, long present) {
         json.addProperty("revision", difference.request().revision());
         json.addProperty("source", difference.source());
         json.addProperty("same", difference.sameCount());
-        for (Treatment treatment : Treatment.values()) {
-            json.add(field(treatment), group(difference.count(treatment), difference.listed(treatment).stream()));
+        for (KeyUndoAction action : KeyUndoAction.values()) {
+            json.add(field(action), group(difference.count(action), difference.listed(action).stream()));
         }
         return json;
     }
 
-    static JsonObject group(long count, Stream<Difference.Listed> listed) {
+    static JsonObject group(long count, Stream<KeyDifference.Listed> listed) {
         JsonArray keys = new JsonArray();
         listed.forEach(entry -> {
             JsonObject key = new JsonObject();
-            key.addProperty("key", Escapes.inAscii(entry.key().toString()));
-            entry.now().ifPresent(it -> key.addProperty("now", Escapes.inAscii(it)));
-            entry.then().ifPresent(it -> key.addProperty("then", Escapes.inAscii(it)));
+            key.addProperty("key", TerminalEscaper.inAscii(entry.key().toString()));
+            entry.now().ifPresent(it -> key.addProperty("now", TerminalEscaper.inAscii(it)));
+            entry.then().ifPresent(it -> key.addProperty("then", TerminalEscaper.inAscii(it)));
             keys.add(key);
         });
         JsonObject group = new JsonObject();
@@ -116,7 +116,7 @@ record UndoReport(Difference difference, long present) {
         return group;
     }
 
-    Report ofResult(Undo undo) {
+    Report ofResult(UndoWriter undo) {
         List<String> lines = new ArrayList<>();
         JsonObject json = json();
         json.addProperty("written", undo.written());
@@ -125,7 +125,7 @@ record UndoReport(Difference difference, long present) {
         lines.add(undo.written() == 0 ? "No key was put back." : "Put back " + keys(undo.written()) + ".");
         undo.revisionBefore().ifPresent(revision -> {
             json.addProperty(
-                    "wayBack", Escapes.inAscii(difference.wayBack(revision).line()));
+                    "wayBack", TerminalEscaper.inAscii(difference.wayBack(revision).line()));
             if (revision != present) {
                 lines.addAll(Fix.of(
                                 "Others have written since the plan, so its last command is outdated. To undo this undo, run",
@@ -144,7 +144,7 @@ record UndoReport(Difference difference, long present) {
                                 Fix.of("see the difference that is left", again().asDryRun())));
     }
 
-    private static JsonObject skipped(Undo.Skipped skipped, String why, List<String> lines) {
+    private static JsonObject skipped(UndoWriter.Skipped skipped, String why, List<String> lines) {
         if (skipped.count() > 0) {
             lines.add("Left " + keys(skipped.count()) + " alone, " + why + ":");
             skipped.first().forEach(key -> lines.add("  " + key.quoted()));
@@ -152,10 +152,10 @@ record UndoReport(Difference difference, long present) {
         }
         return group(
                 skipped.count(),
-                skipped.first().stream().map(key -> new Difference.Listed(key, Optional.empty(), Optional.empty())));
+                skipped.first().stream().map(key -> new KeyDifference.Listed(key, Optional.empty(), Optional.empty())));
     }
 
-    Report ofInterruption(Undo undo, ExitCode code, Exception why) {
+    Report ofInterruption(UndoWriter undo, ExitCode code, Exception why) {
         return Report.of("", ofResult(undo).json())
                 .failing(
                         code,
@@ -176,8 +176,8 @@ record UndoReport(Difference difference, long present) {
                 .toString();
     }
 
-    private UndoCall again() {
-        Difference.Request request = difference.request();
+    private UndoCommandLine again() {
+        KeyDifference.Request request = difference.request();
         return request.selection().undoCommand(request.revision(), request.deletesNew());
     }
 }

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.undo.Prefix;
-import io.etcdaws.backup.rules.undo.Selection;
-import io.etcdaws.backup.rules.usage.Contents;
-import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.backup.rules.undo.KeyPrefix;
+import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.usage.DatabaseContents;
+import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Describe;
@@ -31,7 +31,7 @@ public final class UsageCommand implements Query {
         return Usage.of("usage", "Show what fills etcd's database, and which step would help.")
                 .withDetails(
                         "It reads a snapshot of one member, or the backup if no member answers. It needs room for that in /var/tmp, and prints no value.")
-                .withOptions(KeyOptions.PREFIX, BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
+                .withOptions(KeySelectionOptions.PREFIX, BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
                 .withExample("usage", "Show the largest prefixes, and the keys that are written most often.")
                 .withExample("usage --prefix /registry/secrets/", "Look closer at some keys.")
                 .withExample(
@@ -44,9 +44,9 @@ public final class UsageCommand implements Query {
         if (!session.invocation().has(BackupAccess.FROM)
                 && !session.invocation().has(BackupAccess.AS_OF)) {
             Observation seen = stored.observe();
-            Scratch scratch = KeySources.scratch(session);
+            UndoScratchSpace scratch = KeyHistorySources.scratch(session);
             Optional<DatabaseCopy> copy = DatabaseCopy.ofMember(ClusterAccess.of(session), seen, scratch);
-            Optional<Backup> backup = stored.snapshots(seen).map(it -> new Backup(it, session::progress));
+            Optional<BackupReader> backup = stored.snapshots(seen).map(it -> new BackupReader(it, session::progress));
             if (copy.isPresent()) {
                 return report(copy.get(), backup, scratch, session);
             }
@@ -62,18 +62,18 @@ public final class UsageCommand implements Query {
     }
 
     private static Report readBackup(Session session) throws CommandFailed, IOException {
-        Backup backup = BackupAccess.of(session).open().backup();
-        Scratch scratch = KeySources.scratch(session);
+        BackupReader backup = BackupAccess.of(session).open().backup();
+        UndoScratchSpace scratch = KeyHistorySources.scratch(session);
         return report(DatabaseCopy.ofBackup(backup, scratch), Optional.of(backup), scratch, session);
     }
 
-    private static Report report(DatabaseCopy copy, Optional<Backup> backup, Scratch scratch, Session session)
+    private static Report report(DatabaseCopy copy, Optional<BackupReader> backup, UndoScratchSpace scratch, Session session)
             throws IOException {
-        List<Prefix> prefixes = KeyOptions.all(KeyOptions.PREFIX, session.invocation());
+        List<KeyPrefix> prefixes = KeySelectionOptions.all(KeySelectionOptions.PREFIX, session.invocation());
         Optional<KeySet> selection = prefixes.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Selection(Optional.empty(), prefixes, List.of()));
-        Contents contents = session.progress("Counting the keys").during(() -> copy.count(selection, scratch));
-        return new UsageReport(copy, contents, copy.historySince(contents.compacted(), backup)).report();
+                : Optional.of(new KeySelection(Optional.empty(), prefixes, List.of()));
+        DatabaseContents contents = session.progress("Counting the keys").during(() -> copy.count(selection, scratch));
+        return new DatabaseUsageReport(copy, contents, copy.historySince(contents.compacted(), backup)).report();
     }
 }

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.V2Keys;
-import io.etcdaws.backup.drill.LocalDrill;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.V2KeyDetector;
+import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
@@ -28,7 +28,7 @@ import java.util.Optional;
 
 /** Runs a drill. If it compares with the cluster, it notes the result in the store. */
 public final class VerifyCommand implements Change<VerifyCommand.Plan> {
-    record Plan(Snapshot snapshot, Snapshots snapshots, Optional<Observation> seen) {}
+    record Plan(Snapshot snapshot, SnapshotRepository snapshots, Optional<Observation> seen) {}
 
     @Override
     public Usage usage() {
@@ -65,7 +65,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     private static Snapshot find(BackupAccess.Opened opened, Optional<String> name) throws IOException, CommandFailed {
         Optional<SnapshotId> id = name.isPresent()
                 ? SnapshotId.parse(name.get())
-                : new BackupInventory(opened.backup()).toVerify(opened.seen());
+                : new BackupInventoryBuilder(opened.backup()).toVerify(opened.seen());
         Optional<Snapshot> found = id.isPresent() ? opened.backup().files().find(id.get()) : Optional.empty();
         return found.orElseThrow(() -> new CommandFailed(
                 ExitCode.CONFIGURATION,
@@ -86,7 +86,7 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     @Override
     public Report apply(Plan plan, Session session) throws IOException, CredentialsException, CommandFailed {
         ClusterAccess cluster = ClusterAccess.of(session);
-        LocalDrill drill = new LocalDrill(
+        LocalRestoreDrill drill = new LocalRestoreDrill(
                 cluster.client(),
                 cluster::endpoint,
                 session.settings().dataDirectory().path(),
@@ -100,9 +100,9 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
             Report report =
                     Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
             return plan.seen().isPresent()
-                    ? V2Keys.addTo(report, session, plan.seen().get())
+                    ? V2KeyDetector.addTo(report, session, plan.seen().get())
                     : report;
-        } catch (Drill.Skipped e) {
+        } catch (RestoreDrill.Skipped e) {
             throw new CommandFailed(ExitCode.REFUSED, e.problem());
         }
     }

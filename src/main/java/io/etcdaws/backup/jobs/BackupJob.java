@@ -14,7 +14,7 @@ interface BackupJob<S> extends Job<S> {
 
     long SLOWEST_BYTES_PER_SECOND = 250_000;
 
-    BackupParts parts();
+    BackupJobDependencies parts();
 
     /** How often a snapshot is saved. */
     default Duration interval() {

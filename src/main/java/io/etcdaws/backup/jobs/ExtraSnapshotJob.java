@@ -1,12 +1,12 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.record.SnapshotRequests;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.rules.RecorderTurn;
-import io.etcdaws.backup.rules.SnapshotRetry;
-import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.rules.SnapshotRetrySchedule;
+import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.Occasion;
 import java.io.IOException;
@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves the snapshots outside the schedule. {@link RecordJob} and {@link DrillJob} ask for one with a request in their state. */
-public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnapshotJob.State> {
+/** Saves the snapshots outside the schedule. {@link RecordChangesJob} and {@link RestoreDrillJob} ask for one with a request in their state. */
+public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob<ExtraSnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
 
     /** Each is kept for a day, so clients that create users all the time must not cause too many. */
@@ -32,7 +32,7 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
 
     /** The earliest times for the next snapshot, on the monotonic clock. */
     record Earliest(Instant usual, Instant urgent) {
-        Instant of(SnapshotRequests.Request request) {
+        Instant of(ExtraSnapshotRequester.Request request) {
             return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
         }
     }
@@ -45,21 +45,21 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
      * @param failed whether the last work has failed, so that the next one only tests the store and the member
      */
     public record State(
-            List<SnapshotRequests.Request> fulfilled,
+            List<ExtraSnapshotRequester.Request> fulfilled,
             Optional<Snapshot> saved,
             Earliest next,
             boolean saving,
             boolean failed,
-            SnapshotRetry retry) {
-        State trying(boolean hasFailed, SnapshotRetry nextRetry) {
+            SnapshotRetrySchedule retry) {
+        State trying(boolean hasFailed, SnapshotRetrySchedule nextRetry) {
             return new State(fulfilled, saved, next, saving, hasFailed, nextRetry);
         }
 
         State restingUntil(Earliest earliest) {
-            return new State(fulfilled, saved, earliest, false, false, SnapshotRetry.NONE);
+            return new State(fulfilled, saved, earliest, false, false, SnapshotRetrySchedule.NONE);
         }
 
-        Optional<Snapshot> savedFor(SnapshotRequests.Request request) {
+        Optional<Snapshot> savedFor(ExtraSnapshotRequester.Request request) {
             return fulfilled.contains(request) ? saved : Optional.empty();
         }
     }
@@ -67,7 +67,7 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
     @Override
     public State initial() {
         return new State(
-                List.of(), Optional.empty(), new Earliest(Instant.MIN, Instant.MIN), false, false, SnapshotRetry.NONE);
+                List.of(), Optional.empty(), new Earliest(Instant.MIN, Instant.MIN), false, false, SnapshotRetrySchedule.NONE);
     }
 
     @Override
@@ -82,12 +82,12 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
 
     @Override
     public State failed(State state, String reason) {
-        return state.trying(true, state.failed() ? SnapshotRetry.NONE : state.retry());
+        return state.trying(true, state.failed() ? SnapshotRetrySchedule.NONE : state.retry());
     }
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof RecordJob.State recording && recording.request().isPresent();
+        return other instanceof RecordChangesJob.State recording && recording.request().isPresent();
     }
 
     @Override
@@ -104,7 +104,7 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
         return Work.when(state.saving(), BackupJob.copyDeadline(occasion.seen()), () -> {
-            Optional<SnapshotRequests.Request> request = wanted(state, occasion);
+            Optional<ExtraSnapshotRequester.Request> request = wanted(state, occasion);
             if (request.isEmpty()) {
                 return it -> it.restingUntil(it.next());
             }
@@ -118,36 +118,36 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
         return state -> state.trying(false, state.retry().reading(BackupJob.databaseBytes(seen)));
     }
 
-    private static Optional<SnapshotRequests.Request> wanted(State state, Occasion occasion) {
+    private static Optional<ExtraSnapshotRequester.Request> wanted(State state, Occasion occasion) {
         return requests(occasion).stream()
                 .filter(it -> !state.fulfilled().contains(it)
                         && occasion.hasReached(state.next().of(it)))
                 .findFirst();
     }
 
-    private static List<SnapshotRequests.Request> requests(Occasion occasion) {
-        Optional<SnapshotRequests.Request> ofRecorder =
-                occasion.stateOf(RecordJob.State.class).flatMap(RecordJob.State::request);
+    private static List<ExtraSnapshotRequester.Request> requests(Occasion occasion) {
+        Optional<ExtraSnapshotRequester.Request> ofRecorder =
+                occasion.stateOf(RecordChangesJob.State.class).flatMap(RecordChangesJob.State::request);
         if (ofRecorder.isPresent()
-                && RecorderTurn.of(occasion.seen(), occasion.agreement()).differs()) {
+                && RecorderElection.of(occasion.seen(), occasion.agreement()).differs()) {
             ofRecorder = Optional.empty();
         }
-        Optional<SnapshotRequests.Request> ofDrill =
-                occasion.stateOf(DrillJob.State.class).flatMap(DrillJob.State::request);
+        Optional<ExtraSnapshotRequester.Request> ofDrill =
+                occasion.stateOf(RestoreDrillJob.State.class).flatMap(RestoreDrillJob.State::request);
         if (ofDrill.isPresent()
-                && !SnapshotTurn.of(occasion.seen(), occasion.agreement()).eligible()) {
+                && !SnapshotSchedule.of(occasion.seen(), occasion.agreement()).eligible()) {
             ofDrill = Optional.empty();
         }
         return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
     }
 
     /** If another snapshot has the same name, it may have begun before the request. */
-    private UnaryOperator<State> save(SnapshotRequests.Request request, Occasion occasion) throws IOException {
-        List<SnapshotRequests.Request> open = requests(occasion);
-        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+    private UnaryOperator<State> save(ExtraSnapshotRequester.Request request, Occasion occasion) throws IOException {
+        List<ExtraSnapshotRequester.Request> open = requests(occasion);
+        SnapshotRepository snapshots = parts.store().snapshots(occasion.seen());
         Instant now = snapshots.now();
         Optional<Snapshot> saved = snapshots
-                .from(Provenance.UNKNOWN, parts.confirmer(occasion.seen()))
+                .from(SnapshotProvenance.UNKNOWN, parts.confirmer(occasion.seen()))
                 .saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
         saved.ifPresent(it -> log.info(
                 "saved snapshot {} (revision {}), because {}{}",
@@ -157,12 +157,12 @@ public record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnap
                 it.provenance().remark()));
         if (saved.isEmpty() || saved.get().isSuspect()) {
             Instant again =
-                    occasion.now().plus(saved.isEmpty() ? SnapshotRetry.NONE.afterFailure(retryAfter()) : retryAfter());
+                    occasion.now().plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
             return state -> state.restingUntil(new Earliest(again, again));
         }
         Earliest next = new Earliest(
                 occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)),
                 occasion.now().plus(request.urgent() ? BETWEEN_URGENT_ONES : Duration.ZERO));
-        return state -> new State(open, saved, next, false, false, SnapshotRetry.NONE);
+        return state -> new State(open, saved, next, false, false, SnapshotRetrySchedule.NONE);
     }
 }

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -62,8 +62,8 @@ public final class OrphanedSnapshotsWarning implements RoundListener {
     private void look(Observation seen) {
         URI location = settings.snapshots().location().orElseThrow();
         try (SnapshotStore store =
-                SnapshotStores.open(location, settings, seen.self().region(), system)) {
-            new BackupInventory(new Backup(Snapshots.of(store, seen)))
+                SnapshotStoreFactory.open(location, settings, seen.self().region(), system)) {
+            new BackupInventoryBuilder(new BackupReader(SnapshotRepository.of(store, seen)))
                     .orphaned(Optional.empty(), seen.tag(), Instant.now())
                     .ifPresent(
                             earlier -> log.warn("this group is about to form an empty cluster: {}", earlier.problem()));

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.snapshot.Pruning;
+import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Settings.ChangesPart;
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes what is no longer needed after this node has saved a snapshot. It waits for the drill, which reads older files. */
-public record PruneJob(BackupParts parts) implements BackupJob<PruneJob.State> {
+public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJob.State> {
     private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
 
     private static final Duration DEADLINE = Duration.ofHours(1);
@@ -28,13 +28,13 @@ public record PruneJob(BackupParts parts) implements BackupJob<PruneJob.State> {
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof DrillJob.State;
+        return other instanceof RestoreDrillJob.State;
     }
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
-        return occasion.stateOf(DrillJob.State.class)
-                .flatMap(DrillJob.State::handled)
+        return occasion.stateOf(RestoreDrillJob.State.class)
+                .flatMap(RestoreDrillJob.State::handled)
                 .filter(saved -> !state.prunedAfter().equals(Optional.of(saved)))
                 .map(saved -> new Work<>(DEADLINE, () -> prune(saved, state, occasion.seen())));
     }
@@ -43,7 +43,7 @@ public record PruneJob(BackupParts parts) implements BackupJob<PruneJob.State> {
     private UnaryOperator<State> prune(Snapshot saved, State before, Observation seen) throws IOException {
         Duration retention =
                 parts.settings().changes().retention().orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));
-        Pruning pruning = new Pruning(parts.store().snapshots(seen), retention, saved.takenAt());
+        BackupPruning pruning = new BackupPruning(parts.store().snapshots(seen), retention, saved.takenAt());
         try {
             pruning.delete(
                     id -> log.info("deleted snapshot {}, which is no longer needed", pruning.describe(id)),

@@ -1,14 +1,14 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotListing;
-import io.etcdaws.backup.rules.SnapshotRetry;
-import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.rules.SnapshotRetrySchedule;
+import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
@@ -26,8 +26,8 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves a snapshot in each interval. When this node's {@link SnapshotTurn} has come, it lists the store, and saves one if it is missing. */
-public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.State> {
+/** Saves a snapshot in each interval. When this node's {@link SnapshotSchedule} has come, it lists the store, and saves one if it is missing. */
+public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<SnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
 
     /**
@@ -43,15 +43,15 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
             boolean missing,
             Optional<Snapshot> saved,
             Optional<String> problem,
-            Optional<Backups> backups,
+            Optional<BackupStatus> backups,
             boolean urgent,
-            SnapshotRetry retry) {}
+            SnapshotRetrySchedule retry) {}
 
     @Override
     public State initial() {
-        Optional<Backups> backups = location().isEmpty() ? Optional.of(Backups.NOT_CONFIGURED) : Optional.empty();
+        Optional<BackupStatus> backups = location().isEmpty() ? Optional.of(BackupStatus.NOT_CONFIGURED) : Optional.empty();
         return new State(
-                SnapshotListing.NONE, false, Optional.empty(), Optional.empty(), backups, false, SnapshotRetry.NONE);
+                SnapshotListing.NONE, false, Optional.empty(), Optional.empty(), backups, false, SnapshotRetrySchedule.NONE);
     }
 
     private Optional<String> location() {
@@ -62,7 +62,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
     @Override
     public State observed(State state, Occasion occasion) {
         SnapshotListing known = ofPresentCluster(state, occasion);
-        Optional<Backups> backups =
+        Optional<BackupStatus> backups =
                 state.problem().isPresent() ? backups(known, state.problem(), occasion) : state.backups();
         boolean urgent =
                 location().isPresent() && withoutDoubts(known, occasion).isUrgent(turn(occasion));
@@ -78,10 +78,10 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
 
     /** Other jobs may have learned since the listing that its newest snapshot does not count. */
     private static SnapshotListing withoutDoubts(SnapshotListing known, Occasion occasion) {
-        boolean marked = occasion.stateOf(MarkSuspectJob.State.class)
+        boolean marked = occasion.stateOf(MarkSuspectBackupJob.State.class)
                 .filter(it -> !it.markedAt().isBefore(known.at()))
                 .isPresent();
-        boolean missed = occasion.stateOf(RecordJob.State.class)
+        boolean missed = occasion.stateOf(RecordChangesJob.State.class)
                 .filter(it -> it.lacksSnapshot() && it.at().isAfter(known.at()))
                 .isPresent();
         return marked || missed ? known.withoutNewest() : known;
@@ -89,12 +89,12 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof RecordJob.State recording && recording.lacksSnapshot();
+        return other instanceof RecordChangesJob.State recording && recording.lacksSnapshot();
     }
 
     @Override
     public State failed(State state, String reason) {
-        SnapshotRetry retry = state.missing() ? state.retry() : SnapshotRetry.NONE;
+        SnapshotRetrySchedule retry = state.missing() ? state.retry() : SnapshotRetrySchedule.NONE;
         return new State(
                 state.listing(), false, state.saved(), Optional.of(reason), state.backups(), state.urgent(), retry);
     }
@@ -137,8 +137,8 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
         return listing.isDue(turn(occasion), interval(), occasion.wallClock(), occasion.now());
     }
 
-    private static SnapshotTurn turn(Occasion occasion) {
-        return SnapshotTurn.of(occasion.seen(), occasion.agreement());
+    private static SnapshotSchedule turn(Occasion occasion) {
+        return SnapshotSchedule.of(occasion.seen(), occasion.agreement());
     }
 
     private static ClusterId cluster(Occasion occasion) {
@@ -146,7 +146,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
     }
 
     private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {
-        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+        SnapshotRepository snapshots = parts.store().snapshots(occasion.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
         SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
@@ -162,7 +162,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 : succeeded(state, listing, state.saved(), occasion);
     }
 
-    private SnapshotListing list(Snapshots snapshots, SnapshotListing known, Duration ahead, Occasion occasion)
+    private SnapshotListing list(SnapshotRepository snapshots, SnapshotListing known, Duration ahead, Occasion occasion)
             throws IOException {
         ClusterId cluster = cluster(occasion);
         List<SnapshotId> ids =
@@ -178,10 +178,10 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
     private UnaryOperator<State> save(State before, Occasion occasion) throws IOException {
         Observation seen = occasion.seen();
         SnapshotListing known = before.listing();
-        Snapshots snapshots = parts.store().snapshots(seen);
+        SnapshotRepository snapshots = parts.store().snapshots(seen);
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
         Instant here = parts.clock().instant();
-        Instant name = SnapshotTurn.lastDue(now, interval());
+        Instant name = SnapshotSchedule.lastDue(now, interval());
         if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
@@ -197,7 +197,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 : Optional.empty();
 
         Optional<Snapshot> saved = snapshots
-                .from(Provenance.agreed(agreedAt), parts.confirmer(seen))
+                .from(SnapshotProvenance.agreed(agreedAt), parts.confirmer(seen))
                 .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
         String took =
                 Describe.duration(Duration.between(occasion.now(), parts.clock().instant()));
@@ -211,7 +211,7 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 () -> log.info("another node has just saved this snapshot"));
         SnapshotListing listing = list(snapshots, known, known.ahead(), occasion);
         if (before.saved().isEmpty()) {
-            new BackupInventory(new Backup(snapshots))
+            new BackupInventoryBuilder(new BackupReader(snapshots))
                     .orphaned(Optional.of(cluster(occasion)), seen.tag(), now)
                     .ifPresent(it -> log.warn("{}", it.problem()));
         }
@@ -219,8 +219,8 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 succeeded(state, listing, saved.filter(it -> !it.isSuspect()).or(state::saved), occasion);
     }
 
-    private static SnapshotRetry retryWith(SnapshotListing listing, State before) {
-        return listing.newest().isPresent() ? SnapshotRetry.NONE : before.retry();
+    private static SnapshotRetrySchedule retryWith(SnapshotListing listing, State before) {
+        return listing.newest().isPresent() ? SnapshotRetrySchedule.NONE : before.retry();
     }
 
     private State succeeded(State before, SnapshotListing listing, Optional<Snapshot> saved, Occasion occasion) {
@@ -234,14 +234,14 @@ public record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.St
                 retryWith(listing, before));
     }
 
-    private Optional<Backups> backups(SnapshotListing listing, Optional<String> problem, Occasion occasion) {
+    private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, Occasion occasion) {
         Instant now = listing.storeTime(occasion.wallClock(), occasion.now());
-        return location().map(it -> Backups.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
+        return location().map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
     }
 
     @Override
     public List<Condition> conditions(State state) {
-        return state.backups().flatMap(Backups::condition).stream().toList();
+        return state.backups().flatMap(BackupStatus::condition).stream().toList();
     }
 
     @Override

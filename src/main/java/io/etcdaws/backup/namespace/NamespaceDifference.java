@@ -1,14 +1,14 @@
 package io.etcdaws.backup.namespace;
 
-import io.etcdaws.backup.rules.namespace.CollectorBacklog;
-import io.etcdaws.backup.rules.namespace.CollectorState;
-import io.etcdaws.backup.rules.namespace.KubeObject;
-import io.etcdaws.backup.rules.namespace.Namespace;
-import io.etcdaws.backup.rules.namespace.NamespacePlan;
-import io.etcdaws.backup.rules.namespace.NamespaceRefusal;
-import io.etcdaws.backup.rules.namespace.ObjectKey;
-import io.etcdaws.backup.undo.ChangeLog;
-import io.etcdaws.backup.undo.Past;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorBacklog;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
+import io.etcdaws.backup.rules.namespace.KubernetesObject;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
+import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
+import io.etcdaws.backup.rules.namespace.NamespaceUndoPreconditions;
+import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.undo.KeyChangeReader;
+import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
@@ -34,17 +34,17 @@ import java.util.stream.Stream;
  * @param collectorIdleAt an estimate; present only if the garbage collector matters and cannot be asked
  */
 public record NamespaceDifference(
-        PastNamespace past,
-        NamespacePlan plan,
-        List<ObjectKey> changed,
+        NamespaceAtRevision past,
+        NamespaceObjectSelection plan,
+        List<KubernetesObjectKey> changed,
         List<String> warnings,
         Optional<Instant> collectorIdleAt) {
-    private record Chosen(PastNamespace past, List<String> warnings) {}
+    private record Chosen(NamespaceAtRevision past, List<String> warnings) {}
 
     /** Changes nothing. Without a revision, it takes the one before the last deletion began. */
-    public static NamespaceDifference find(Namespace namespace, Optional<Long> revision, Past.Reader sources)
+    public static NamespaceDifference find(NamespaceKeys namespace, Optional<Long> revision, KeysAtRevision.Reader sources)
             throws IOException, CommandFailed {
-        Optional<Problem> refusal = NamespaceRefusal.ofPresent(namespace, readOwn(namespace, sources.etcd()));
+        Optional<Problem> refusal = NamespaceUndoPreconditions.ofPresent(namespace, readOwn(namespace, sources.etcd()));
         if (refusal.isPresent()) {
             throw new CommandFailed(ExitCode.REFUSED, refusal.get());
         }
@@ -52,7 +52,7 @@ public record NamespaceDifference(
                 revision.isPresent() ? at(revision.get(), namespace, sources) : beforeDeletion(namespace, sources);
         chosen.past.requirePossible(readOwn(namespace, sources.etcd()));
         NamespaceDifference difference = compare(chosen.past, chosen.warnings, sources);
-        for (NamespacePlan.Omission omission : difference.plan.omissions()) {
+        for (NamespaceObjectSelection.Omission omission : difference.plan.omissions()) {
             if (omission.key().equals(namespace.own())) {
                 throw new CommandFailed(
                         ExitCode.REFUSED,
@@ -65,34 +65,34 @@ public record NamespaceDifference(
 
     /** The warnings, and those that help only before the first write. */
     public List<String> warningsOfPlan() {
-        return Stream.concat(warnings.stream(), collectorIdleAt.map(any -> CollectorState.NOT_ASKED_WARNING).stream())
+        return Stream.concat(warnings.stream(), collectorIdleAt.map(any -> GarbageCollectorState.NOT_ASKED_WARNING).stream())
                 .toList();
     }
 
-    static Optional<KubeObject> readOwn(Namespace namespace, KeySpace etcd) throws IOException {
+    static Optional<KubernetesObject> readOwn(NamespaceKeys namespace, KeySpace etcd) throws IOException {
         List<KeyChange> found = new ArrayList<>();
-        Past.readRanges(etcd, List.of(namespace.own().siblings()), KeySpace.NOW, found::add);
-        return found.stream().findAny().flatMap(ObjectDecoder::decode);
+        KeysAtRevision.readRanges(etcd, List.of(namespace.own().siblings()), KeySpace.NOW, found::add);
+        return found.stream().findAny().flatMap(KubernetesObjectDecoder::decode);
     }
 
-    private static Chosen at(long revision, Namespace namespace, Past.Reader sources)
+    private static Chosen at(long revision, NamespaceKeys namespace, KeysAtRevision.Reader sources)
             throws IOException, CommandFailed {
-        PastNamespace past = new PastNamespace(namespace, revision, sources);
-        BeginningSearch.Found found =
-                new BeginningSearch(namespace, sources).find(revision, revision + ChangeLog.MOST_REVISIONS_FROM_ETCD);
+        NamespaceAtRevision past = new NamespaceAtRevision(namespace, revision, sources);
+        DeletionStartSearch.Found found =
+                new DeletionStartSearch(namespace, sources).find(revision, revision + KeyChangeReader.MOST_REVISIONS_FROM_ETCD);
         return new Chosen(past, found.warnings(namespace, revision));
     }
 
-    private static Chosen beforeDeletion(Namespace namespace, Past.Reader sources) throws IOException, CommandFailed {
-        DeletionSearch.Found deletion = new DeletionSearch(namespace, sources).find();
-        PastNamespace past = new PastNamespace(namespace, deletion.firstStep() - 1, sources);
+    private static Chosen beforeDeletion(NamespaceKeys namespace, KeysAtRevision.Reader sources) throws IOException, CommandFailed {
+        NamespaceDeletionSearch.Found deletion = new NamespaceDeletionSearch(namespace, sources).find();
+        NamespaceAtRevision past = new NamespaceAtRevision(namespace, deletion.firstStep() - 1, sources);
         // A long deletion can begin before the changes that were searched.
-        while (past.own().filter(KubeObject::isTerminating).isPresent()) {
-            past = new PastNamespace(namespace, past.own().orElseThrow().revision() - 1, sources);
+        while (past.own().filter(KubernetesObject::isTerminating).isPresent()) {
+            past = new NamespaceAtRevision(namespace, past.own().orElseThrow().revision() - 1, sources);
         }
-        BeginningSearch.Found found =
-                new BeginningSearch(namespace, sources).find(past.revision(), past.revision() + 1);
-        long revision = found.beginning().map(it -> it.first().revision() - 1).orElse(past.revision());
+        DeletionStartSearch.Found found =
+                new DeletionStartSearch(namespace, sources).find(past.revision(), past.revision() + 1);
+        long revision = found.start().map(it -> it.first().revision() - 1).orElse(past.revision());
         if (deletion.laterGap().isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
@@ -106,41 +106,41 @@ public record NamespaceDifference(
                 .ifPresent(gap -> warnings.add("objects that were deleted just before revision " + revision
                         + " would stay away (" + gap + ")."));
         return new Chosen(
-                revision == past.revision() ? past : new PastNamespace(namespace, revision, sources), warnings);
+                revision == past.revision() ? past : new NamespaceAtRevision(namespace, revision, sources), warnings);
     }
 
-    private static NamespaceDifference compare(PastNamespace past, List<String> warnings, Past.Reader sources)
+    private static NamespaceDifference compare(NamespaceAtRevision past, List<String> warnings, KeysAtRevision.Reader sources)
             throws IOException {
-        Map<ObjectKey, KubeObject> now = new HashMap<>();
-        Set<ObjectKey> same = new HashSet<>();
-        Past.readRanges(sources.etcd(), past.namespace().ranges(), KeySpace.NOW, change -> {
-            Optional<ObjectKey> key =
-                    ObjectDecoder.keyOf(change).filter(it -> NamespacePlan.needs(past.namespace(), it));
+        Map<KubernetesObjectKey, KubernetesObject> now = new HashMap<>();
+        Set<KubernetesObjectKey> same = new HashSet<>();
+        KeysAtRevision.readRanges(sources.etcd(), past.namespace().ranges(), KeySpace.NOW, change -> {
+            Optional<KubernetesObjectKey> key =
+                    KubernetesObjectDecoder.keyOf(change).filter(it -> NamespaceObjectSelection.needs(past.namespace(), it));
             if (key.isPresent()) {
-                now.put(key.get(), ObjectDecoder.decode(change).orElseThrow());
+                now.put(key.get(), KubernetesObjectDecoder.decode(change).orElseThrow());
                 if (past.valueOf(key.get()).filter(change.value()::equals).isPresent()) {
                     same.add(key.get());
                 }
             }
         });
-        NamespacePlan plan = new NamespacePlan(past.objects(), now);
+        NamespaceObjectSelection plan = new NamespaceObjectSelection(past.objects(), now);
         return new NamespaceDifference(
                 past,
                 plan,
                 plan.existing().stream()
-                        .map(KubeObject::key)
+                        .map(KubernetesObject::key)
                         .filter(it -> !same.contains(it))
                         .toList(),
                 Stream.concat(plan.warnings().stream(), warnings.stream()).toList(),
                 estimateCollector(past, plan, sources));
     }
 
-    private static Optional<Instant> estimateCollector(PastNamespace past, NamespacePlan plan, Past.Reader sources)
+    private static Optional<Instant> estimateCollector(NamespaceAtRevision past, NamespaceObjectSelection plan, KeysAtRevision.Reader sources)
             throws IOException {
-        if (!CollectorState.mattersFor(plan.expected()) || CollectorProbe.canAsk(sources.etcd())) {
+        if (!GarbageCollectorState.mattersFor(plan.expected()) || GarbageCollectorProbe.canAsk(sources.etcd())) {
             return Optional.empty();
         }
-        return Optional.of(CollectorBacklog.end(
-                past.objects(), new DeletionSearch(past.namespace(), sources).recentRemovals(past)));
+        return Optional.of(GarbageCollectorBacklog.end(
+                past.objects(), new NamespaceDeletionSearch(past.namespace(), sources).recentRemovals(past)));
     }
 }

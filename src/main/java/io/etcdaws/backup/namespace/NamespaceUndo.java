@@ -1,13 +1,13 @@
 package io.etcdaws.backup.namespace;
 
-import io.etcdaws.backup.rules.namespace.CollectorState;
-import io.etcdaws.backup.rules.namespace.KubeObject;
-import io.etcdaws.backup.rules.namespace.NamespacePlan;
-import io.etcdaws.backup.rules.namespace.ObjectKey;
-import io.etcdaws.backup.rules.namespace.Setback;
-import io.etcdaws.backup.rules.namespace.WriteOrder;
-import io.etcdaws.backup.undo.Past;
-import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
+import io.etcdaws.backup.rules.namespace.KubernetesObject;
+import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
+import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
+import io.etcdaws.backup.rules.namespace.ObjectWriteOrder;
+import io.etcdaws.backup.undo.KeysAtRevision;
+import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -38,15 +38,15 @@ public final class NamespaceUndo {
     /** The garbage collector remembers owners that were missing, so it can delete an object in spite of the right order. */
     private static final int ATTEMPTS = 4;
 
-    private final PastNamespace past;
-    private final NamespacePlan plan;
+    private final NamespaceAtRevision past;
+    private final NamespaceObjectSelection plan;
     private final Optional<Instant> collectorIdleAt;
-    private final CollectorProbe probe;
+    private final GarbageCollectorProbe probe;
     private final KeySpace etcd;
     private final Consumer<String> progress;
     private final Consumer<Duration> sleep;
-    private final Undo undo;
-    private CollectorState collector = CollectorState.IRRELEVANT;
+    private final UndoWriter undo;
+    private GarbageCollectorState collector = GarbageCollectorState.IRRELEVANT;
 
     /**
      * How an undo has ended.
@@ -54,18 +54,18 @@ public final class NamespaceUndo {
      * @param lost the objects that have not stayed, by cause
      * @param collector what was known about the garbage collector at the last check
      */
-    public record Result(SortedMap<Setback, List<KubeObject>> lost, CollectorState collector) {}
+    public record Result(SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost, GarbageCollectorState collector) {}
 
     public NamespaceUndo(
             NamespaceDifference difference, KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
         this.past = difference.past();
         this.plan = difference.plan();
         this.collectorIdleAt = difference.collectorIdleAt();
-        this.probe = new CollectorProbe(etcd, progress, sleep);
+        this.probe = new GarbageCollectorProbe(etcd, progress, sleep);
         this.etcd = etcd;
         this.progress = progress;
         this.sleep = sleep;
-        this.undo = Undo.listingAllSkipped(etcd, progress);
+        this.undo = UndoWriter.listingAllSkipped(etcd, progress);
     }
 
     public Result apply() throws IOException, CommandFailed {
@@ -73,8 +73,8 @@ public final class NamespaceUndo {
             collectorIdleAt.ifPresent(this::awaitEstimatedBacklog);
             awaitGarbageCollector();
         }
-        List<KubeObject> last = WriteOrder.fromNamespace(plan.missing());
-        List<KubeObject> first = without(plan.missing(), last);
+        List<KubernetesObject> last = ObjectWriteOrder.fromNamespace(plan.missing());
+        List<KubernetesObject> first = without(plan.missing(), last);
         write(first);
         if (!last.isEmpty()) {
             // Once the namespace exists, a controller replaces a deleted object faster than it can be written again.
@@ -85,20 +85,20 @@ public final class NamespaceUndo {
                     Stream.concat(plan.existing().stream(), first.stream()).toList());
         }
         progress.accept("checking that the objects stay");
-        SortedMap<Setback, List<KubeObject>> lost = keep(plan.expected());
+        SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = keep(plan.expected());
         return new Result(lost, collector);
     }
 
-    private static List<KubeObject> without(List<KubeObject> objects, List<KubeObject> others) {
-        Set<KubeObject> excluded = Set.copyOf(others);
+    private static List<KubernetesObject> without(List<KubernetesObject> objects, List<KubernetesObject> others) {
+        Set<KubernetesObject> excluded = Set.copyOf(others);
         return objects.stream().filter(it -> !excluded.contains(it)).toList();
     }
 
     /** Writes deleted objects again. Returns those that are missing in the end. */
-    private SortedMap<Setback, List<KubeObject>> keep(List<KubeObject> objects) throws IOException, CommandFailed {
-        SortedMap<Setback, List<KubeObject>> lost = watch(objects);
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> keep(List<KubernetesObject> objects) throws IOException, CommandFailed {
+        SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = watch(objects);
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
-            List<KubeObject> deleted = lost.entrySet().stream()
+            List<KubernetesObject> deleted = lost.entrySet().stream()
                     .filter(it -> it.getKey().isWorthRetrying())
                     .flatMap(it -> it.getValue().stream())
                     .toList();
@@ -124,7 +124,7 @@ public final class NamespaceUndo {
 
     /** A collector that is still busy would delete what is written next. A silent one may be stopped for this undo. */
     private void awaitGarbageCollector() throws IOException, CommandFailed {
-        if (CollectorState.mattersFor(plan.expected())) {
+        if (GarbageCollectorState.mattersFor(plan.expected())) {
             collector = probe.await();
         }
         if (collector.stopsUndo()) {
@@ -137,13 +137,13 @@ public final class NamespaceUndo {
         }
     }
 
-    private void write(List<KubeObject> objects) throws IOException, CommandFailed {
-        List<List<KubeObject>> waves = WriteOrder.waves(objects);
+    private void write(List<KubernetesObject> objects) throws IOException, CommandFailed {
+        List<List<KubernetesObject>> waves = ObjectWriteOrder.waves(objects);
         Duration pause = Duration.ZERO;
-        for (List<KubeObject> wave : waves) {
+        for (List<KubernetesObject> wave : waves) {
             sleep.accept(pause);
             past.requirePossible(NamespaceDifference.readOwn(past.namespace(), etcd));
-            for (KubeObject object : wave) {
+            for (KubernetesObject object : wave) {
                 undo.add(new KeySpace.Write(
                         ByteString.fromArrayUnsafe(object.key().key().toBytes()), 0, past.valueOf(object.key())));
             }
@@ -153,9 +153,9 @@ public final class NamespaceUndo {
     }
 
     /** Controllers may have given up on the objects while the namespace was missing. Any write makes them try again. */
-    private void wakeControllers(List<KubeObject> objects) throws IOException {
+    private void wakeControllers(List<KubernetesObject> objects) throws IOException {
         // A conflict here is an ordinary update, so it must not count as a taken key.
-        Undo rewrites = new Undo(etcd, line -> {});
+        UndoWriter rewrites = new UndoWriter(etcd, line -> {});
         read(objects, change -> {
             if (change.lease() == 0) {
                 rewrites.add(new KeySpace.Write(change.key(), change.revision(), Optional.of(change.value())));
@@ -165,8 +165,8 @@ public final class NamespaceUndo {
     }
 
     /** Returns the objects that are lost, once the garbage collector has judged them and their number has stopped growing. */
-    private SortedMap<Setback, List<KubeObject>> watch(List<KubeObject> objects) throws IOException, CommandFailed {
-        SortedMap<Setback, List<KubeObject>> lost = new TreeMap<>();
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> watch(List<KubernetesObject> objects) throws IOException, CommandFailed {
+        SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = new TreeMap<>();
         int before;
         do {
             before = count(lost);
@@ -179,14 +179,14 @@ public final class NamespaceUndo {
         return lost;
     }
 
-    private static int count(Map<Setback, List<KubeObject>> lost) {
+    private static int count(Map<ObjectWriteFailure, List<KubernetesObject>> lost) {
         return lost.values().stream().mapToInt(List::size).sum();
     }
 
-    private SortedMap<Setback, List<KubeObject>> findLost(List<KubeObject> objects) throws IOException {
-        Map<ObjectKey, KubeObject> now = new HashMap<>();
-        read(objects, change -> ObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
-        return Setback.find(
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> findLost(List<KubernetesObject> objects) throws IOException {
+        Map<KubernetesObjectKey, KubernetesObject> now = new HashMap<>();
+        read(objects, change -> KubernetesObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
+        return ObjectWriteFailure.find(
                 objects,
                 now,
                 Set.copyOf(undo.changed().first()),
@@ -194,8 +194,8 @@ public final class NamespaceUndo {
     }
 
     /** Reads the namespace's present objects of the same kinds as these. */
-    private void read(List<KubeObject> objects, Watch.Listener listener) throws IOException {
-        Past.readRanges(
+    private void read(List<KubernetesObject> objects, Watch.Listener listener) throws IOException {
+        KeysAtRevision.readRanges(
                 etcd, objects.stream().map(it -> it.key().siblings()).distinct().toList(), KeySpace.NOW, listener);
     }
 }

@@ -1,15 +1,15 @@
 package io.etcdaws.backup.ports;
 
-import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.snapshot.BackupUrl;
-import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.DownloadResources;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.CheckResult;
@@ -44,7 +44,7 @@ public final class BackupAccess implements RestorePorts.Stores {
             "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
 
     /** Holds an opened backup. {@code seen} is empty if the backup was opened without its group. */
-    public record Opened(Backup backup, Optional<Observation> seen) {}
+    public record Opened(BackupReader backup, Optional<Observation> seen) {}
 
     /** S3 is asked in this region if the node's region is unknown. It answers there with the region of any bucket. */
     private static final String FIRST_REGION = "us-east-1";
@@ -78,15 +78,15 @@ public final class BackupAccess implements RestorePorts.Stores {
             return opened(snapshots(seen).orElseThrow(), Optional.of(seen));
         }
         BackupUrl url = new BackupUrl(from.get(), this::store);
-        StoredGroup group = groupAt(url);
-        if (!url.asGroup().map(StoredGroup::toString).equals(Optional.of(group.toString()))) {
+        GroupBackupLocation group = groupAt(url);
+        if (!url.asGroup().map(GroupBackupLocation::toString).equals(Optional.of(group.toString()))) {
             session.terminal().errors().println(from.get() + " has one group: " + group);
         }
         return opened(group.snapshots(), Optional.empty());
     }
 
     @Override
-    public StoredGroup groupAt(BackupUrl url) throws IOException, CommandFailed {
+    public GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailed {
         return url.group().narrowedTo(session.settings().aws().clusterTagKey());
     }
 
@@ -94,8 +94,8 @@ public final class BackupAccess implements RestorePorts.Stores {
      * Opens the backup, and warns if it lacks recorded changes. There is no warning while the cluster serves, because its location is no copy, and
      * its nodes report on the recording themselves.
      */
-    private Opened opened(Snapshots snapshots, Optional<Observation> seen) {
-        Backup backup = new Backup(snapshots, session::progress);
+    private Opened opened(SnapshotRepository snapshots, Optional<Observation> seen) {
+        BackupReader backup = new BackupReader(snapshots, session::progress);
         if (seen.filter(it -> it.clusters().serves()).isEmpty()) {
             backup.absentChanges().ifPresent(session.terminal().errors()::println);
         }
@@ -119,13 +119,13 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     @Override
-    public Optional<Snapshots> snapshotsForSaving(Observation seen) {
+    public Optional<SnapshotRepository> snapshotsForSaving(Observation seen) {
         return session.settings().snapshots().location().map(location -> present(location, seen));
     }
 
     @Override
-    public Optional<Snapshots> snapshots(Observation seen) {
-        return session.settings().snapshots().location().map(location -> Snapshots.of(store(location), seen));
+    public Optional<SnapshotRepository> snapshots(Observation seen) {
+        return session.settings().snapshots().location().map(location -> SnapshotRepository.of(store(location), seen));
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public Optional<CheckResult<BackupLoss>> searchLostFiles(
-            Optional<URI> url, Optional<Snapshots> own, Consumer<String> operator) {
+            Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
         lostFiles = RestorePorts.Stores.super.searchLostFiles(url, own, operator);
         return lostFiles;
     }
@@ -162,8 +162,8 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, for a command that writes. */
-    public Snapshots present(URI location, Observation seen) {
-        return Snapshots.of(presentStore(location), seen);
+    public SnapshotRepository present(URI location, Observation seen) {
+        return SnapshotRepository.of(presentStore(location), seen);
     }
 
     /** Returns the store as it is now, regardless of {@code --as-of}. Opening it requires no metadata and no group. */
@@ -173,7 +173,7 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .map(seen -> seen.self().region())
                 .orElse(FIRST_REGION);
         return stores.computeIfAbsent(location, it -> {
-            SnapshotStore opened = SnapshotStores.open(it, session.settings(), region, session.system(), downloads());
+            SnapshotStore opened = SnapshotStoreFactory.open(it, session.settings(), region, session.system(), downloads());
             session.atEnd(opened::close);
             return opened;
         });

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.ports;
 
-import io.etcdaws.backup.snapshot.Confirmer;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.model.Observation;
@@ -91,8 +91,8 @@ record LivePeers(ClusterAccess cluster, HttpEtcdClient client) implements Restor
     }
 
     @Override
-    public Confirmer confirmer(Observation seen) {
-        return Confirmer.asking(new Comparer(client, cluster::endpoint), seen);
+    public SnapshotConfirmer confirmer(Observation seen) {
+        return SnapshotConfirmer.asking(new Comparer(client, cluster::endpoint), seen);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.etcdaws.backup.ports;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.membership.peersfile.StartLock;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -25,12 +25,12 @@ record LocalMachine(StartLock lock, HttpEtcdClient client) implements RestorePor
     }
 
     @Override
-    public void requireMemory(long size) throws IOException, Drill.Skipped {
+    public void requireMemory(long size) throws IOException, RestoreDrill.Skipped {
         ScratchEtcd.requireMemory(size);
     }
 
     @Override
-    public Optional<String> serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped {
+    public Optional<String> serveInScratch(Path dataDirectory) throws IOException, RestoreDrill.Skipped {
         return new ScratchEtcd(client).serve(dataDirectory);
     }
 
@@ -38,7 +38,7 @@ record LocalMachine(StartLock lock, HttpEtcdClient client) implements RestorePor
     public Replay replay(EtcdTool tool) throws IOException {
         try {
             return Replay.withInstalledEtcd(tool, client);
-        } catch (Drill.Skipped e) {
+        } catch (RestoreDrill.Skipped e) {
             throw new IOException("cannot replay the recorded changes, because " + e.getMessage(), e);
         }
     }

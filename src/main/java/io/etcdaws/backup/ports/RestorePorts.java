@@ -4,11 +4,11 @@ import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.snapshot.BackupUrl;
-import io.etcdaws.backup.snapshot.Confirmer;
-import io.etcdaws.backup.snapshot.Drill;
-import io.etcdaws.backup.snapshot.LossSearch;
-import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.LostFileSearch;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.peersfile.StartLock;
@@ -75,7 +75,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */
         MemberSnapshot snapshotOf(Address member);
 
-        Confirmer confirmer(Observation observation);
+        SnapshotConfirmer confirmer(Observation observation);
 
         /** Returns the quota that etcd is configured with on this node, or else that of a serving member, or empty if neither is known. */
         Optional<Quota> quota();
@@ -87,23 +87,23 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     /** Talks to the stores of backups. */
     public interface Stores {
         /** Returns the group's snapshots, or empty if no location is configured. */
-        Optional<Snapshots> snapshots(Observation observation);
+        Optional<SnapshotRepository> snapshots(Observation observation);
 
         /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, or empty if no location is configured. */
-        default Optional<Snapshots> snapshotsForSaving(Observation observation) {
+        default Optional<SnapshotRepository> snapshotsForSaving(Observation observation) {
             return snapshots(observation);
         }
 
         SnapshotStore store(URI location);
 
-        /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LossSearch#runPatiently}. */
+        /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LostFileSearch#runPatiently}. */
         default Optional<CheckResult<BackupLoss>> searchLostFiles(
-                Optional<URI> url, Optional<Snapshots> own, Consumer<String> operator) {
-            return new LossSearch(this::store, url, own).runPatiently(operator);
+                Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
+            return new LostFileSearch(this::store, url, own).runPatiently(operator);
         }
 
-        /** Returns the backup that a URL names. See {@link StoredGroup#narrowedTo}. */
-        default StoredGroup groupAt(BackupUrl url) throws IOException, CommandFailed {
+        /** Returns the backup that a URL names. See {@link GroupBackupLocation#narrowedTo}. */
+        default GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailed {
             return url.group();
         }
     }
@@ -115,11 +115,11 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         void unlock();
 
-        /** Throws {@link Drill.Skipped} if too little memory is available to start a scratch etcd with a database of this size. */
-        void requireMemory(long size) throws IOException, Drill.Skipped;
+        /** Throws {@link RestoreDrill.Skipped} if too little memory is available to start a scratch etcd with a database of this size. */
+        void requireMemory(long size) throws IOException, RestoreDrill.Skipped;
 
         /** Starts a scratch etcd with the data, and fails unless it serves. Returns why that etcd denies this node the rights of root, if it does. */
-        Optional<String> serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped;
+        Optional<String> serveInScratch(Path dataDirectory) throws IOException, RestoreDrill.Skipped;
 
         /** Returns a {@link Replay} that uses the installed etcd, or fails if etcd is not installed. */
         Replay replay(EtcdTool tool) throws IOException;

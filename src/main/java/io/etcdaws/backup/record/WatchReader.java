@@ -1,7 +1,7 @@
 package io.etcdaws.backup.record;
 
-import io.etcdaws.backup.changes.Overflow;
-import io.etcdaws.backup.rules.Backlog;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.rules.ChangeBacklogRules;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -29,10 +29,10 @@ final class WatchReader implements Closeable {
 
     private final Watch watch;
     private final ClusterId cluster;
-    private final Timekeeper times;
-    private final Leases leases;
-    private final WaitingChanges waiting;
-    private final Overflow.Limits limits;
+    private final ChangeTimestamper times;
+    private final LeaseTtlRecorder leases;
+    private final LeaseLookupQueue waiting;
+    private final UploadSpillBuffer.Limits limits;
     private final Threads.Task<?> reader;
 
     /** The thread holds it while a revision is incomplete. */
@@ -44,7 +44,7 @@ final class WatchReader implements Closeable {
     private final long caughtUpAt;
 
     private long bytes;
-    private Batch batch;
+    private ChangeBatch batch;
 
     private volatile long received;
     private volatile Optional<Exception> end = Optional.empty();
@@ -54,19 +54,19 @@ final class WatchReader implements Closeable {
             ClusterId cluster,
             long after,
             long ofMember,
-            Overlap overlap,
-            Timekeeper times,
-            Leases leases,
-            Overflow.Limits limits)
+            WatchOverlapCheck overlap,
+            ChangeTimestamper times,
+            LeaseTtlRecorder leases,
+            UploadSpillBuffer.Limits limits)
             throws IOException {
         this.watch = watch;
         this.caughtUpAt = ofMember;
         this.cluster = cluster;
         this.times = times;
         this.leases = leases;
-        this.waiting = new WaitingChanges(leases);
+        this.waiting = new LeaseLookupQueue(leases);
         this.limits = limits;
-        this.batch = new Batch(cluster, after, limits);
+        this.batch = new ChangeBatch(cluster, after, limits);
         this.received = after;
         this.reader = Threads.start("etcd-aws-watch", () -> {
             try (watch) {
@@ -82,9 +82,9 @@ final class WatchReader implements Closeable {
             ClusterId cluster,
             long after,
             long ofMember,
-            Overlap overlap,
-            Timekeeper times,
-            ClusterRecorder.Parts parts)
+            WatchOverlapCheck overlap,
+            ChangeTimestamper times,
+            ChangeRecorder.Parts parts)
             throws IOException {
         Watch watch = member.watch(cluster, after);
         try {
@@ -95,7 +95,7 @@ final class WatchReader implements Closeable {
             throw e;
         }
         return new WatchReader(
-                watch, cluster, after, ofMember, overlap, times, new Leases(member, parts.monotonic()), parts.limits());
+                watch, cluster, after, ofMember, overlap, times, new LeaseTtlRecorder(member, parts.monotonic()), parts.limits());
     }
 
     /** The last complete revision. */
@@ -114,16 +114,16 @@ final class WatchReader implements Closeable {
     }
 
     /** The revisions since the last call; empty if there are none, or if a long one is still being read. */
-    Optional<Batch> take() throws IOException {
+    Optional<ChangeBatch> take() throws IOException {
         if (!lockBetweenRevisions()) {
             return Optional.empty();
         }
         try {
-            Batch taken = batch;
+            ChangeBatch taken = batch;
             if (taken.isEmpty()) {
                 return Optional.empty();
             }
-            batch = new Batch(cluster, taken.last(), limits);
+            batch = new ChangeBatch(cluster, taken.last(), limits);
             return Optional.of(taken);
         } finally {
             lock.unlock();
@@ -138,7 +138,7 @@ final class WatchReader implements Closeable {
         }
     }
 
-    private void readAfter(long after, Overlap overlap) {
+    private void readAfter(long after, WatchOverlapCheck overlap) {
         try {
             readUntilEnd(change -> {
                 changes.incrementAndGet();
@@ -229,8 +229,8 @@ final class WatchReader implements Closeable {
         if (revision > received + 1) {
             throw new Gap("etcd's watch left out revision " + (received + 1));
         }
-        if (Backlog.endsCatchingUp(bytes, caughtUpAt - received)) {
-            throw new Gap(Backlog.WHY_NOT_READ);
+        if (ChangeBacklogRules.endsCatchingUp(bytes, caughtUpAt - received)) {
+            throw new Gap(ChangeBacklogRules.WHY_NOT_READ);
         }
         if (revision <= received) {
             throw new IOException("etcd's watch repeated revision " + revision);

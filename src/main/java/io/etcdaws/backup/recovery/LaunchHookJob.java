@@ -1,8 +1,8 @@
 package io.etcdaws.backup.recovery;
 
-import io.etcdaws.backup.jobs.BackupParts;
+import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.rules.recovery.BlockedReplacement;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.jobs.Job;
@@ -28,10 +28,10 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
      */
     public record State(Optional<Instant> blockingSince, Instant nextLook) {}
 
-    private final BackupParts parts;
+    private final BackupJobDependencies parts;
     private final Supplier<RestoreAccess> restores;
 
-    public LaunchHookJob(BackupParts parts, Supplier<RestoreAccess> restores) {
+    public LaunchHookJob(BackupJobDependencies parts, Supplier<RestoreAccess> restores) {
         this.parts = parts;
         this.restores = restores;
     }
@@ -72,7 +72,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
         if (parts.settings().snapshots().location().isEmpty()) {
             return false;
         }
-        Snapshots store = parts.store().snapshots(rule.seen());
+        SnapshotRepository store = parts.store().snapshots(rule.seen());
         Instant now = store.now();
         return rule.haveEnded(new SignFiles(store.group(), parts.settings().maxLoss()).read(now), now);
     }

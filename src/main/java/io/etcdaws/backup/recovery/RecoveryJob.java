@@ -1,13 +1,13 @@
 package io.etcdaws.backup.recovery;
 
-import io.etcdaws.backup.jobs.BackupParts;
+import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.recovery.Countdown;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Recovering;
 import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.backup.rules.recovery.Terminations;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
@@ -68,12 +68,12 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         }
     }
 
-    private final BackupParts parts;
+    private final BackupJobDependencies parts;
     private final Supplier<RestoreAccess> restores;
     private final Interventions audit;
     private final Runnable roundWanted;
 
-    public RecoveryJob(BackupParts parts, Supplier<RestoreAccess> restores, Interventions audit, Runnable roundWanted) {
+    public RecoveryJob(BackupJobDependencies parts, Supplier<RestoreAccess> restores, Interventions audit, Runnable roundWanted) {
         this.parts = parts;
         this.restores = restores;
         this.audit = audit;
@@ -180,7 +180,7 @@ public final class RecoveryJob implements Job<RecoveryJob.State> {
         LastSigns life = occasion.stateOf(SignOfLifeJob.State.class)
                 .map(SignOfLifeJob.State::life)
                 .orElse(LastSigns.NONE);
-        Optional<Snapshots> store =
+        Optional<SnapshotRepository> store =
                 parts.settings().snapshots().location().map(any -> parts.store().snapshots(seen));
         Instant asked = parts.clock().instant();
         Instant then = store.isPresent() ? store.get().now() : parts.wallClock();

@@ -3,7 +3,7 @@ package io.etcdaws.backup.recovery;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Seat;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -39,12 +39,12 @@ final class SignFiles {
 
     private static final int MOST_FILES = 10_000;
 
-    private final StoredGroup group;
+    private final GroupBackupLocation group;
     private final SnapshotStore store;
     private final String directory;
     private final Duration maxLoss;
 
-    SignFiles(StoredGroup group, Duration maxLoss) {
+    SignFiles(GroupBackupLocation group, Duration maxLoss) {
         this.maxLoss = maxLoss;
         this.group = group;
         this.store = group.store();

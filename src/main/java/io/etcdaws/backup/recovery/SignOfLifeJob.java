@@ -1,10 +1,10 @@
 package io.etcdaws.backup.recovery;
 
-import io.etcdaws.backup.jobs.BackupParts;
+import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Seat;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Settings;
@@ -43,9 +43,9 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
             Optional<Duration> storeAhead,
             Optional<String> failure) {}
 
-    private final BackupParts parts;
+    private final BackupJobDependencies parts;
 
-    public SignOfLifeJob(BackupParts parts) {
+    public SignOfLifeJob(BackupJobDependencies parts) {
         this.parts = parts;
     }
 
@@ -109,7 +109,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         Optional<String> failure = Optional.empty();
         try {
             if (hasStore()) {
-                Snapshots snapshots = parts.store().snapshots(seen);
+                SnapshotRepository snapshots = parts.store().snapshots(seen);
                 boolean cleansUp = !asked.isBefore(nextCleanup);
                 if (cleansUp) {
                     Instant told = snapshots.now();

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.replay;
 
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.platform.protobuf.Field;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
@@ -92,7 +92,7 @@ final class LogAppender implements Closeable {
     }
 
     /** Appends an entry whose request consists of {@code head}, followed by the {@code restBytes} bytes of {@code rest}. */
-    void append(ProtobufWriter head, long restBytes, ChangeFiles.Content rest) throws IOException {
+    void append(ProtobufWriter head, long restBytes, ChangeFileDirectory.Content rest) throws IOException {
         ProtobufWriter entry = new ProtobufWriter()
                 .number(Field.ENTRY_TERM, TERM)
                 .number(Field.ENTRY_INDEX, ++index)
@@ -113,7 +113,7 @@ final class LogAppender implements Closeable {
                 nothing -> {});
     }
 
-    private void write(int type, byte[] head, long restBytes, ChangeFiles.Content rest) throws IOException {
+    private void write(int type, byte[] head, long restBytes, ChangeFileDirectory.Content rest) throws IOException {
         checksum.update(head);
         rest.writeTo(checksummed);
         ProtobufWriter record = new ProtobufWriter()

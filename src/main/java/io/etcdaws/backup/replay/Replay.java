@@ -1,9 +1,9 @@
 package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.rules.restore.ReplayProof;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -25,7 +25,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
 
     /** Applies the log of a data directory. If the log leads to the expected revision, the database file has that revision afterwards. */
     public interface Applier {
-        Applied apply(Path directory, long lastEntry, long expected, Optional<RecordedHash> hash) throws IOException;
+        Applied apply(Path directory, long lastEntry, long expected, Optional<RecordedKeyHash> hash) throws IOException;
     }
 
     public record Applied(long revision, Optional<KeysHash> hash) {}
@@ -44,7 +44,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
             }
             String replayed = "Replayed " + (revision - from) + " recorded revisions, up to revision " + revision
                     + changes.at().map(at -> " of " + at).orElse("") + ". ";
-            long hashed = changes.hash().map(RecordedHash::revision).orElse(0L);
+            long hashed = changes.hash().map(RecordedKeyHash::revision).orElse(0L);
             return replayed
                     + switch (proof) {
                         case SAME_KEYS -> "The recorded hash proves the keys up to revision " + hashed;
@@ -57,7 +57,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
         }
     }
 
-    public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws Drill.Skipped {
+    public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws RestoreDrill.Skipped {
         return new Replay(tool, new ReplayingEtcd(ScratchEtcd.installedEtcd(), client));
     }
 
@@ -78,7 +78,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
         tool.restoreWithoutQuorum(snapshot, directory);
         Files.delete(snapshot);
         Path database = directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
-        Optional<RecordedHash> hash = changes.hash().filter(it -> it.revision() >= from);
+        Optional<RecordedKeyHash> hash = changes.hash().filter(it -> it.revision() >= from);
         long lastEntry;
         try (DatabaseFile file = new DatabaseFile(database)) {
             lastEntry = ReplayLog.write(directory, file, changes, hash);
@@ -96,7 +96,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
         return new Result(database, from, changes.revision(), proof);
     }
 
-    private static ReplayProof compare(KeysHash replayed, RecordedHash recorded, Path database) throws IOException {
+    private static ReplayProof compare(KeysHash replayed, RecordedKeyHash recorded, Path database) throws IOException {
         if (replayed.compacted() != recorded.compacted()) {
             return ReplayProof.NONE;
         }

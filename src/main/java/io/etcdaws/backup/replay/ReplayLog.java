@@ -1,9 +1,9 @@
 package io.etcdaws.backup.replay;
 
-import io.etcdaws.backup.changes.ChangeListener;
+import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.changes.Overflow;
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.protobuf.Field;
@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
  * Turns recorded changes into requests in etcd's write-ahead log: one transaction for each revision. etcd then gives every key the revision
  * and version that it had. Unlike its API, the log has no limit on the size of a transaction.
  */
-public final class ReplayLog implements ChangeListener, Closeable {
+public final class ReplayLog implements ChangeFileListener, Closeable {
 
     private static final int DEACTIVATE = 2;
 
@@ -34,11 +34,11 @@ public final class ReplayLog implements ChangeListener, Closeable {
     private static final ByteString ROOT = ByteString.fromString("root");
 
     private final LogAppender log;
-    private final Overflow.Limits limits;
+    private final UploadSpillBuffer.Limits limits;
     private final Map<Long, Long> corrections;
     private final ReplayedLeases leases;
     private final OutdatedLeases outdated;
-    private Overflow operations;
+    private UploadSpillBuffer operations;
     private long operationBytes;
 
     private ReplayLog(Path dataDirectory, DatabaseFile snapshot, Map<Long, Long> corrections) throws IOException {
@@ -46,8 +46,8 @@ public final class ReplayLog implements ChangeListener, Closeable {
         this.leases = new ReplayedLeases(corrections);
         this.outdated = new OutdatedLeases(snapshot, corrections);
         this.log = new LogAppender(dataDirectory);
-        this.limits = new Overflow.Limits(1024 * 1024, dataDirectory, Long.MAX_VALUE, 0);
-        this.operations = new Overflow(limits);
+        this.limits = new UploadSpillBuffer.Limits(1024 * 1024, dataDirectory, Long.MAX_VALUE, 0);
+        this.operations = new UploadSpillBuffer(limits);
     }
 
     /**
@@ -57,9 +57,9 @@ public final class ReplayLog implements ChangeListener, Closeable {
      * @return the index of the last entry
      */
     public static long write(
-            Path dataDirectory, DatabaseFile snapshot, FetchedChanges changes, Optional<RecordedHash> hash)
+            Path dataDirectory, DatabaseFile snapshot, FetchedChanges changes, Optional<RecordedKeyHash> hash)
             throws IOException {
-        long compacted = hash.map(RecordedHash::compacted).orElse(-1L);
+        long compacted = hash.map(RecordedKeyHash::compacted).orElse(-1L);
         Map<Long, Long> corrections;
         try (ReplayLog first = new ReplayLog(dataDirectory, snapshot, Map.of())) {
             first.add(snapshot, changes);
@@ -172,7 +172,7 @@ public final class ReplayLog implements ChangeListener, Closeable {
                     operationBytes,
                     operations::copyTo);
             operations.discard();
-            operations = new Overflow(limits);
+            operations = new UploadSpillBuffer(limits);
             operationBytes = 0;
         }
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.replay;
 
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.datadir.ScratchProcess;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -30,7 +30,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
     private static final int POLLS_PER_METRICS = 20;
 
     @Override
-    public Replay.Applied apply(Path directory, long lastEntry, long revision, Optional<RecordedHash> hash)
+    public Replay.Applied apply(Path directory, long lastEntry, long revision, Optional<RecordedKeyHash> hash)
             throws IOException {
         try {
             return run(directory, lastEntry, revision, hash, Optional.empty());
@@ -46,7 +46,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
             Path directory,
             long lastEntry,
             long revision,
-            Optional<RecordedHash> recorded,
+            Optional<RecordedKeyHash> recorded,
             Optional<LogMessage> message)
             throws IOException {
         try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
@@ -71,7 +71,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
             Optional<KeysHash> hash = hashAt(recorded, etcd);
             etcd.awaitDatabase(
                     file -> file.revision() == revision, TIME_TO_WRITE, "etcd does not write the replayed changes");
-            if (!hash.map(KeysHash::hash).equals(recorded.map(RecordedHash::hash))) {
+            if (!hash.map(KeysHash::hash).equals(recorded.map(RecordedKeyHash::hash))) {
                 etcd.awaitCompaction();
                 hash = hashAt(recorded, etcd);
             }
@@ -102,7 +102,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
                 client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
     }
 
-    private Optional<KeysHash> hashAt(Optional<RecordedHash> recorded, ScratchProcess etcd) {
+    private Optional<KeysHash> hashAt(Optional<RecordedKeyHash> recorded, ScratchProcess etcd) {
         return recorded.map(it -> EtcdException.await(client.hash(etcd.endpoint(), it.revision())));
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.replay;
 
-import io.etcdaws.backup.snapshot.Drill;
-import io.etcdaws.backup.snapshot.Drill.Skipped;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.etcd.Endpoint;
@@ -86,9 +86,9 @@ public record ScratchEtcd(HttpEtcdClient client) {
         return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
     }
 
-    static Path installedEtcd() throws Drill.Skipped {
+    static Path installedEtcd() throws RestoreDrill.Skipped {
         return EtcdTool.findProgram("etcd")
                 .orElseThrow(() ->
-                        new Drill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdTool.HOW_TO_GET));
+                        new RestoreDrill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdTool.HOW_TO_GET));
     }
 }

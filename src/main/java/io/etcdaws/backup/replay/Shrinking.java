@@ -1,6 +1,6 @@
 package io.etcdaws.backup.replay;
 
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ScratchProcess;
@@ -18,7 +18,7 @@ public final class Shrinking {
      *
      * @param directory the directory for the result, which must not exist
      */
-    public static Path copyOf(Path original, EtcdTool tool, Path directory) throws IOException, Drill.Skipped {
+    public static Path copyOf(Path original, EtcdTool tool, Path directory) throws IOException, RestoreDrill.Skipped {
         Path program = ScratchEtcd.installedEtcd();
         ScratchEtcd.requireMemory(Files.size(original));
         long revision = Replay.revisionOf(original);

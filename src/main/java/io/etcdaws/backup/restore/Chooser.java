@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Candidate;
@@ -51,7 +51,7 @@ final class Chooser {
      * @param hasStoreFault whether a store has failed so far
      */
     record Places(
-            Optional<BackupInventory> backup,
+            Optional<BackupInventoryBuilder> backup,
             Optional<String> otherGroup,
             Optional<NodeData> nodes,
             BooleanSupplier hasStoreFault) {}
@@ -94,7 +94,7 @@ final class Chooser {
         named.forEach(it -> sources.put(it.candidate().name(), it));
     }
 
-    private void readVerdicts(NodeData nodes, Backup backup) throws IOException {
+    private void readVerdicts(NodeData nodes, BackupReader backup) throws IOException {
         try {
             add(nodes.verdictsIn(backup.files().group()));
         } catch (IOException e) {
@@ -102,7 +102,7 @@ final class Chooser {
         }
     }
 
-    private void readBackup(BackupInventory backup) throws IOException {
+    private void readBackup(BackupInventoryBuilder backup) throws IOException {
         try {
             inventory = backup.snapshots(inventory.group());
         } catch (IOException e) {
@@ -129,14 +129,14 @@ final class Chooser {
         add(List.of(new Finding.Unexamined(what + " (" + FileErrors.describe(failure) + ")")));
     }
 
-    private void recoverNewest(Backup backup) {
+    private void recoverNewest(BackupReader backup) {
         try {
             Optional<SnapshotId> id = backup.newestUndescribed();
             Optional<Snapshot> recovered = id.isEmpty()
                     ? Optional.empty()
                     : Optional.of(backup.recover(id.get(), workspace.file("undescribed"), workspace.room()));
             recovered.filter(it -> !it.isSuspect()).ifPresent(snapshot -> {
-                Candidate data = BackupInventory.candidateOf(snapshot, Candidate.Kind.UNDESCRIBED);
+                Candidate data = BackupInventoryBuilder.candidateOf(snapshot, Candidate.Kind.UNDESCRIBED);
                 sources.put(data.name(), Source.stored(data, snapshot, backup.files()));
                 inventory = inventory.withRecovered(data);
             });
@@ -154,7 +154,7 @@ final class Chooser {
     }
 
     /** Returns the backup, or empty if there is none or it cannot be listed. */
-    Optional<BackupInventory> backup() {
+    Optional<BackupInventoryBuilder> backup() {
         return storeFailure.isEmpty() ? places.backup() : Optional.empty();
     }
 
@@ -172,14 +172,14 @@ final class Chooser {
     }
 
     private void readChanges(Candidate snapshot, DataRanking ranking) throws IOException {
-        BackupInventory backup = places.backup().orElseThrow();
+        BackupInventoryBuilder backup = places.backup().orElseThrow();
         try {
             if (intent instanceof Intent.Latest
                     && !ranking.needsChanges(snapshot, backup.backup().lastChangesAfter(snapshot.version()))) {
                 return;
             }
             Path directory = Files.createDirectories(workspace.file("changes"));
-            BackupInventory.Continued continued =
+            BackupInventoryBuilder.Continued continued =
                     backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory);
             changes.put(snapshot.name(), continued.changes());
             add(List.of(continued.finding()));
@@ -226,7 +226,7 @@ final class Chooser {
     private Source sourceOf(Candidate data) throws IOException {
         Source base = sources.get(data.baseName());
         if (base == null) {
-            BackupInventory backup = places.backup().orElseThrow();
+            BackupInventoryBuilder backup = places.backup().orElseThrow();
             base = Source.stored(data, backup.snapshotOf(data), backup.backup().files());
         }
         return data.kind() == Candidate.Kind.CHANGES

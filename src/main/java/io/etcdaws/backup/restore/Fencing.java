@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.stages.Answers;
 import io.etcdaws.backup.rules.stages.Claim;
 import io.etcdaws.backup.rules.stages.Course;
@@ -47,7 +47,7 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
 
     /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
     void await(RestoreRecord record, Claim first) throws CommandFailed, IOException {
-        Optional<DataVersion> old = readOld(record, first);
+        Optional<DataStateVersion> old = readOld(record, first);
         Supplier<Duration> waited = ports().machine().stopwatch();
         Claim claim = first;
         Optional<Answers> earlier = Optional.empty();
@@ -85,7 +85,7 @@ record Fencing(GroupWatch group, RestoredData data, EtcdTool tool, Course course
         }
     }
 
-    private Optional<DataVersion> readOld(RestoreRecord record, Claim claim) throws CommandFailed {
+    private Optional<DataStateVersion> readOld(RestoreRecord record, Claim claim) throws CommandFailed {
         try {
             return data.old(record, claim, tool);
         } catch (IOException e) {

@@ -2,8 +2,8 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.NewGroup;
-import io.etcdaws.backup.snapshot.BootstrapMark;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
@@ -99,7 +99,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Tar
     }
 
     /** Allows the first restore only once for a group. If the group's store cannot be read or written, the restore fails. */
-    private record UsedOnce(Snapshots own, String source) implements Restore.Gate {
+    private record UsedOnce(SnapshotRepository own, String source) implements Restore.Gate {
         @Override
         public void beforeBeginning(Observation seen) throws CommandFailed, IOException {
             Optional<Problem> objection = NewGroup.objection(seen, trace(), source);
@@ -110,7 +110,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Tar
 
         @Override
         public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
-            if (!new BootstrapMark(own.group()).write(restored, source)) {
+            if (!new BootstrapMarkerFile(own.group()).write(restored, source)) {
                 throw new CommandFailed(
                         ExitCode.REFUSED, "this group has restored a backup before", NewGroup.toRestoreByHand(source));
             }
@@ -120,7 +120,7 @@ public record FirstRestore(RestorePorts ports, EtcdTool.Finder tool, Restore.Tar
             if (own.group().exists()) {
                 return NewGroup.Trace.BACKUP;
             }
-            return new BootstrapMark(own.group()).exists() ? NewGroup.Trace.MARK : NewGroup.Trace.NONE;
+            return new BootstrapMarkerFile(own.group()).exists() ? NewGroup.Trace.MARK : NewGroup.Trace.NONE;
         }
     }
 }

@@ -2,13 +2,13 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Finding;
-import io.etcdaws.backup.snapshot.DifferenceMark;
+import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.MemberWithData;
@@ -196,11 +196,11 @@ final class NodeData {
     }
 
     /** Returns a finding for each other node whose data the store marks as differing. This node cannot read the notes on their disks. */
-    List<Finding> verdictsIn(StoredGroup backup) throws IOException {
+    List<Finding> verdictsIn(GroupBackupLocation backup) throws IOException {
         List<Finding> verdicts = new ArrayList<>();
         for (Instance other : seen.otherInstances().toList()) {
             Optional<DataDirectory.Identity> member = Candidate.identityOn(other, seen);
-            if (member.isPresent() && new DifferenceMark(backup, member.get()).exists()) {
+            if (member.isPresent() && new DataDifferenceMarkerFile(backup, member.get()).exists()) {
                 verdicts.add(new Finding.Differs(other.id().value()));
             }
         }
@@ -251,7 +251,7 @@ final class NodeData {
     }
 
     private Candidate addCandidate(Path database, Optional<ClusterId> cluster, long revision) throws IOException {
-        DataVersion version = new DataVersion(
+        DataStateVersion version = new DataStateVersion(
                 cluster, revision, Files.getLastModifiedTime(database).toInstant());
         String path = database.toString();
         Candidate candidate = database.equals(data.presentDatabase())

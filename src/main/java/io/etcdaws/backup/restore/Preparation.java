@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.restore.ExpectedQuota;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.ReplayProof;
 import io.etcdaws.backup.rules.restore.RestoredRevision;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.Policy;
@@ -185,7 +185,7 @@ record Preparation(RestorePorts ports, EtcdTool tool, Workspace workspace, Polic
                                 .plus(Rerun.THEN));
             }
             return "The etcd of this node has served a copy of this data";
-        } catch (Drill.Skipped e) {
+        } catch (RestoreDrill.Skipped e) {
             ScratchDirectory.deleteTree(workspace.file("trial"));
             return "It is not proven that etcd serves this data, because " + e.getMessage();
         } catch (MachineException e) {

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Shrinking;
 import io.etcdaws.backup.rules.restore.ExpectedQuota;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -39,7 +39,7 @@ record QuotaFit(RestorePorts.Operator operator, EtcdTool tool, Workspace workspa
             Files.move(smaller, database, StandardCopyOption.ATOMIC_MOVE);
             return "Compacted and defragmented the database for etcd's quota, from " + Describe.megabytes(before)
                     + " to " + Describe.megabytes(sizeOf(database));
-        } catch (IOException | Drill.Skipped e) {
+        } catch (IOException | RestoreDrill.Skipped e) {
             return "The database was not compacted, because " + e.getMessage();
         } finally {
             ScratchDirectory.deleteTree(directory);

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.BackupInventory;
+import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Terms;
@@ -104,7 +104,7 @@ record RestorePlanner(
 
     /** Returns the lines of the plan that name what the group's backup has beyond the restored data. */
     private List<String> otherData(Chooser group, Candidate restored, Observation seen) throws IOException {
-        Optional<BackupInventory> backup = group.backup();
+        Optional<BackupInventoryBuilder> backup = group.backup();
         Choice choice = group.choice();
         List<String> lines = new ArrayList<>();
         if (backup.isEmpty()) {
@@ -123,7 +123,7 @@ record RestorePlanner(
                                         end.commandFor(it))
                                 .toString()));
             }
-            Optional<ChangeFile> last = backup.get().backup().lastChangesAfter(restored.version());
+            Optional<ChangeFileName> last = backup.get().backup().lastChangesAfter(restored.version());
             if (last.isPresent()) {
                 lines.add(Fix.of("Recorded changes that will be lost: revisions "
                                 + (restored.version().revision() + 1) + " to "
@@ -140,7 +140,7 @@ record RestorePlanner(
         return lines;
     }
 
-    private static Fix toKeepChanges(BackupInventory backup, Candidate snapshot, Terms terms, Observation seen)
+    private static Fix toKeepChanges(BackupInventoryBuilder backup, Candidate snapshot, Terms terms, Observation seen)
             throws IOException {
         Choice end = backup.endOf(snapshot.version().cluster().orElseThrow(), terms, Optional.of(seen));
         return end.best()

@@ -2,7 +2,7 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.stages.Claim;
 import io.etcdaws.backup.rules.stages.Course;
 import io.etcdaws.backup.rules.stages.RequestedData;
@@ -243,7 +243,7 @@ final class RestoredData {
      * Returns the version of this node's old data, or empty if there is none or no revision limit applies to it. If the record does not name the old
      * data, the last data that was set aside is used.
      */
-    Optional<DataVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
+    Optional<DataStateVersion> old(RestoreRecord record, Claim claim, EtcdTool tool) throws IOException {
         Optional<Path> own = record.kept().map(it -> directory.resolve(it).resolve(DATABASE));
         Path database = Stream.concat(own.stream(), oldDatabases().stream())
                 .filter(it -> !Files.notExists(it))
@@ -257,7 +257,7 @@ final class RestoredData {
             return Optional.empty();
         }
         try {
-            return Optional.of(new DataVersion(
+            return Optional.of(new DataStateVersion(
                     cluster,
                     revisionOf(database, tool),
                     Files.getLastModifiedTime(database).toInstant()));

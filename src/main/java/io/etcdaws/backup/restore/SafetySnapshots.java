@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.CommandFailed;
@@ -22,7 +22,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
             Optional<String> stored = storeReplaced(member);
             if (stored.isEmpty()) {
                 try (MemberSnapshot snapshot = ports.peers().snapshotOf(member)) {
-                    Snapshots.saveFile(snapshot, file);
+                    SnapshotRepository.saveFile(snapshot, file);
                 }
             }
             ports.operator().say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
@@ -32,7 +32,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
     }
 
     private Optional<String> storeReplaced(Address member) {
-        Optional<Snapshots> snapshots = ports.stores().snapshotsForSaving(seen);
+        Optional<SnapshotRepository> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
             return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
         } catch (IOException e) {
@@ -43,7 +43,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
 
     /** Saves the first snapshot of the restored cluster. The restore has succeeded even if this fails. */
     void saveFirst() {
-        Optional<Snapshots> snapshots = ports.stores().snapshotsForSaving(seen);
+        Optional<SnapshotRepository> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
             if (snapshots.isPresent()) {
                 save(snapshots.get(), seen.self().address())
@@ -54,9 +54,9 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         }
     }
 
-    private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
+    private Optional<String> save(SnapshotRepository snapshots, Address member) throws IOException {
         Instant now = snapshots.now();
-        Snapshots confirming = snapshots.from(Provenance.UNKNOWN, ports.peers().confirmer(seen));
+        SnapshotRepository confirming = snapshots.from(SnapshotProvenance.UNKNOWN, ports.peers().confirmer(seen));
         return ports.operator()
                 .progress("Saving a snapshot of the cluster")
                 .during(() -> confirming.saveFrom(() -> ports.peers().snapshotOf(member), now, now))

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.FromStandardInput;
@@ -14,8 +14,8 @@ import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -45,7 +45,7 @@ final class Search {
     private final Workspace workspace;
     private final Restore.Request request;
     private final List<PatientStore> stores = new ArrayList<>();
-    private Optional<Backup> ownBackup = Optional.empty();
+    private Optional<BackupReader> ownBackup = Optional.empty();
 
     Search(RestorePorts ports, Workspace workspace, Restore.Request request) {
         this.ports = ports;
@@ -53,12 +53,12 @@ final class Search {
         this.request = request;
     }
 
-    private Optional<Backup> ownBackup(Observation seen) {
+    private Optional<BackupReader> ownBackup(Observation seen) {
         ownBackup = ownBackup.or(() -> ports.stores()
                 .snapshots(seen)
-                .map(Snapshots::group)
+                .map(SnapshotRepository::group)
                 .map(group ->
-                        new Backup(group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
+                        new BackupReader(group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
         return ownBackup;
     }
 
@@ -78,7 +78,7 @@ final class Search {
             return inGroup(nodes, terms, named(nodes));
         }
         Observation seen = nodes.seen();
-        Optional<Backup> backup = ownBackup(seen);
+        Optional<BackupReader> backup = ownBackup(seen);
         Moment until = request.call().until();
         if (backup.isPresent() && !until.isLatest()) {
             until = resolve(
@@ -121,9 +121,9 @@ final class Search {
                 List.of(data));
     }
 
-    private Chooser.Places placesOf(Optional<Backup> backup, NodeData nodes) {
+    private Chooser.Places placesOf(Optional<BackupReader> backup, NodeData nodes) {
         return new Chooser.Places(
-                backup.map(BackupInventory::new), Optional.empty(), Optional.of(nodes), this::hasStoreFault);
+                backup.map(BackupInventoryBuilder::new), Optional.empty(), Optional.of(nodes), this::hasStoreFault);
     }
 
     /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
@@ -140,8 +140,8 @@ final class Search {
                     new Chooser.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
                     List.of(file.get()));
         }
-        StoredGroup group = ports.stores().groupAt(url.orElseThrow());
-        Backup backup = new Backup(group.snapshots(), ports.operator()::progress);
+        GroupBackupLocation group = ports.stores().groupAt(url.orElseThrow());
+        BackupReader backup = new BackupReader(group.snapshots(), ports.operator()::progress);
         backup.absentChanges().ifPresent(ports.operator()::warn);
         Moment until = backup.catalog().readable().isEmpty()
                 ? request.call().until()
@@ -151,7 +151,7 @@ final class Search {
                 workspace,
                 Intent.of(until, terms),
                 new Chooser.Places(
-                        Optional.of(new BackupInventory(backup)),
+                        Optional.of(new BackupInventoryBuilder(backup)),
                         Optional.of(group.name()),
                         Optional.empty(),
                         this::hasStoreFault),
@@ -164,7 +164,7 @@ final class Search {
      * Resolves the requested time into a revision. If none is proven, the failure advises the nearest proven revisions, or a retry if the store has
      * failed and may have the proof.
      */
-    private Moment resolve(Backup backup, Optional<ChangeSource.Confirmed> serving, RestoreCall again)
+    private Moment resolve(BackupReader backup, Optional<ChangeSource.Confirmed> serving, RestoreCall again)
             throws IOException, CommandFailed {
         try {
             return backup.resolve(
@@ -178,7 +178,7 @@ final class Search {
      * Searches for deleted files of the backup, so that older data is not mistaken for the latest. The search is skipped if the operator confirms the
      * plan or accepts the loss.
      */
-    private List<Finding.LostFilesCheck> lostFiles(Terms terms, Optional<Snapshots> own) {
+    private List<Finding.LostFilesCheck> lostFiles(Terms terms, Optional<SnapshotRepository> own) {
         if (!request.wantsLatest() || request.call().asOf().isPresent() || terms.accept(Loss.Need.CONFIRMATION)) {
             return List.of();
         }
@@ -247,7 +247,7 @@ final class Search {
 
     /** Returns the stored snapshot with this id, or fails with the reason. A store may deliver a snapshot although it cannot list its snapshots. */
     private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
-        Optional<Backup> backup = ownBackup(seen);
+        Optional<BackupReader> backup = ownBackup(seen);
         Optional<Snapshot> found =
                 backup.isEmpty() ? Optional.empty() : backup.get().find(id);
         if (found.isPresent() && !backup.orElseThrow().files().group().has(id.cluster())) {
@@ -255,7 +255,7 @@ final class Search {
                     .warn("Snapshot " + id + " is not of this cluster, but of one with another group.cluster-tag");
         }
         return found.map(it -> Source.stored(
-                        BackupInventory.candidateOf(it),
+                        BackupInventoryBuilder.candidateOf(it),
                         it,
                         backup.orElseThrow().files()))
                 .orElseThrow(() -> new CommandFailed(

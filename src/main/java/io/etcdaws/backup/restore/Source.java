@@ -1,11 +1,11 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
@@ -28,13 +28,13 @@ record Source(Candidate candidate, Optional<Snapshot> description, Opener opener
         InputStream open() throws IOException, CommandFailed;
     }
 
-    static Source stored(Candidate candidate, Snapshot snapshot, Snapshots snapshots) {
+    static Source stored(Candidate candidate, Snapshot snapshot, SnapshotRepository snapshots) {
         return new Source(candidate, Optional.of(snapshot), () -> snapshots.open(snapshot), Optional.empty());
     }
 
     /** Returns the source for a file. Its cluster is unknown, and so is its revision until the file is read. */
     static Source file(String name, Instant written, Opener opener) {
-        DataVersion version = new DataVersion(Optional.empty(), 0, written);
+        DataStateVersion version = new DataStateVersion(Optional.empty(), 0, written);
         return of(new Candidate(name, name, Candidate.Kind.GIVEN, version, List.of()), opener);
     }
 

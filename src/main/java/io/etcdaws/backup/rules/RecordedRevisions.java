@@ -16,7 +16,7 @@ public final class RecordedRevisions {
     private long files;
 
     /** Adds a file or a gap. They come in the order of their last revision, as the store lists them. */
-    public void add(ChangeFile file) {
+    public void add(ChangeFileName file) {
         files++;
         first = Math.min(first, file.first());
         last = Math.max(last, file.last());
@@ -36,11 +36,11 @@ public final class RecordedRevisions {
      *
      * @param ofSnapshot the revision after which a first recorder begins
      */
-    public void addReported(ChangeFile file, long ofSnapshot) {
+    public void addReported(ChangeFileName file, long ofSnapshot) {
         long known = isEmpty() ? ofSnapshot : last;
         if (file.last() > last) {
             if (file.first() > known + 1) {
-                add(new ChangeFile(known + 1, file.first() - 1, file.at(), file.rank(), false));
+                add(new ChangeFileName(known + 1, file.first() - 1, file.at(), file.rank(), false));
             }
             add(file);
         }

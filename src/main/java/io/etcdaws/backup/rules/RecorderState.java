@@ -17,11 +17,11 @@ import java.util.Optional;
 public record RecorderState(
         ClusterId cluster,
         boolean recordsHere,
-        Optional<ChangeFile> newest,
+        Optional<ChangeFileName> newest,
         Duration behind,
         Duration revisionAge,
         Optional<Failure> failure,
-        Optional<ChangeFile> lost) {
+        Optional<ChangeFileName> lost) {
     /** The present reason, and how long all attempts have failed. */
     public record Failure(String reason, Duration lasting) {}
 }

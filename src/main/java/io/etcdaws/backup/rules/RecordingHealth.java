@@ -22,7 +22,7 @@ public record RecordingHealth(
         Duration interval,
         Optional<Duration> behind,
         Optional<RecorderState.Failure> failure,
-        Optional<Restorable> restorable) {
+        Optional<RestorableRanges> restorable) {
     /** The recorder reports every 2 s, unless it waits. */
     public static final Duration UNTIL_STALE = Duration.ofSeconds(10);
 
@@ -34,7 +34,7 @@ public record RecordingHealth(
 
     /** From the recorder's last report, which is that old. */
     public static RecordingHealth of(
-            Duration interval, RecorderState state, Duration age, Optional<Restorable> restorable) {
+            Duration interval, RecorderState state, Duration age, Optional<RestorableRanges> restorable) {
         if (age.compareTo(UNTIL_STALE) <= 0) {
             // Other nodes record while this member does not answer, so that alone is no failure.
             boolean isKnown = state.revisionAge().compareTo(UNTIL_STALE) < 0
@@ -53,7 +53,7 @@ public record RecordingHealth(
      * a recorder's figure, the first change that the store lacks is at most as old as the last one that it has.
      */
     public RecordingHealth comparedWith(OptionalLong ofMember, Instant now) {
-        Optional<Restorable.Span> last = restorable.flatMap(Restorable::last);
+        Optional<RestorableRanges.Span> last = restorable.flatMap(RestorableRanges::last);
         Optional<Duration> corrected = behind.filter(it -> !it.isZero());
         if (corrected.isEmpty() && ofMember.isPresent() && last.isPresent()) {
             Duration atMost = Duration.between(last.get().to(), now);
@@ -81,8 +81,8 @@ public record RecordingHealth(
                             : Fix.of("look for the reason on each node", ToolCommand.LOG_OF_PERIODIC_MODE)));
         }
         return restorable
-                .filter(Restorable::endsInGap)
-                .flatMap(Restorable::last)
+                .filter(RestorableRanges::endsInGap)
+                .flatMap(RestorableRanges::last)
                 .map(span -> new Condition(
                         Kind.RECORDING_GAP,
                         "the recorded changes have a gap, so nothing after revision " + span.lastRevision()
@@ -92,7 +92,7 @@ public record RecordingHealth(
 
     /** One line for people. */
     public String summary() {
-        return restorable.map(Restorable::toString).orElse("the store has not been read yet")
+        return restorable.map(RestorableRanges::toString).orElse("the store has not been read yet")
                 + behind.map(it -> it.isZero() ? "; no change is waiting" : "; " + Describe.duration(it) + " behind")
                         .orElse("");
     }

@@ -20,13 +20,13 @@ public record SnapshotListing(
         Instant at,
         Duration ahead,
         List<SnapshotId> ids,
-        Optional<SnapshotPoint> newest,
+        Optional<SnapshotPosition> newest,
         Instant sawNewAt) {
     public static final SnapshotListing NONE =
             new SnapshotListing(Optional.empty(), Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Instant.MAX);
 
     public SnapshotListing next(
-            ClusterId of, Instant now, Duration storeAhead, List<SnapshotId> listed, Optional<SnapshotPoint> latest) {
+            ClusterId of, Instant now, Duration storeAhead, List<SnapshotId> listed, Optional<SnapshotPosition> latest) {
         return new SnapshotListing(
                 Optional.of(of),
                 now,
@@ -47,11 +47,11 @@ public record SnapshotListing(
     }
 
     /** Without a snapshot there is no backup at all, so no node waits for its turn, or for a round. */
-    public boolean isUrgent(SnapshotTurn turn) {
+    public boolean isUrgent(SnapshotSchedule turn) {
         return newest.isEmpty() && turn.eligible();
     }
 
-    public boolean isDue(SnapshotTurn turn, Duration interval, Instant wallClock, Instant now) {
+    public boolean isDue(SnapshotSchedule turn, Duration interval, Instant wallClock, Instant now) {
         return isUrgent(turn)
                 || (!isUpToDate(interval, wallClock) && turn.hasCome(wallClock.plus(ahead), interval))
                 || turn.isOverdue(sinceNew(now), interval);
@@ -59,7 +59,7 @@ public record SnapshotListing(
 
     /** Whether it has the snapshot that was due last. */
     public boolean isUpToDate(Duration interval, Instant wallClock) {
-        Instant due = SnapshotTurn.lastDue(wallClock.plus(ahead), interval);
+        Instant due = SnapshotSchedule.lastDue(wallClock.plus(ahead), interval);
         return newest.filter(snapshot -> !snapshot.id().at().isBefore(due)).isPresent();
     }
 

@@ -31,18 +31,18 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
     }
 
     /** The group that the last part names, if it is one. */
-    public Optional<StoredGroup> asGroup() {
-        return parent().map(store -> StoredGroup.of(store, lastPart()));
+    public Optional<GroupBackupLocation> asGroup() {
+        return parent().map(store -> GroupBackupLocation.of(store, lastPart()));
     }
 
     /** The group that it names, or the only one there. If there are several, the failure lists them. */
-    public StoredGroup group() throws IOException, CommandFailed {
-        Optional<StoredGroup> named = asGroup();
+    public GroupBackupLocation group() throws IOException, CommandFailed {
+        Optional<GroupBackupLocation> named = asGroup();
         if (named.isPresent() && named.get().exists()) {
             return named.get();
         }
-        List<StoredGroup> groups = new ArrayList<>();
-        for (StoredGroup group : StoredGroup.in(stores.apply(url))) {
+        List<GroupBackupLocation> groups = new ArrayList<>();
+        for (GroupBackupLocation group : GroupBackupLocation.in(stores.apply(url))) {
             if (group.exists()) {
                 groups.add(group);
             }
@@ -56,6 +56,6 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
                         ? "there is no snapshot at " + url
                                 + ". Name the group's snapshot.location followed by /GROUP, or only the location to list its groups"
                         : url + " has snapshots of several groups. Name one of them: "
-                                + groups.stream().map(StoredGroup::toString).collect(Collectors.joining(", ")));
+                                + groups.stream().map(GroupBackupLocation::toString).collect(Collectors.joining(", ")));
     }
 }

@@ -7,10 +7,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.backup.rules.Confirmation;
-import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.rules.SnapshotConfirmation;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.model.etcd.Evidence;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -49,7 +49,7 @@ public record Snapshot(
         String etcdVersion,
         List<SnapshotMember> members,
         boolean beforeRestore,
-        Provenance provenance,
+        SnapshotProvenance provenance,
         List<Evidence> times,
         OptionalLong quota,
         OptionalLong usersVersion) {
@@ -91,7 +91,7 @@ public record Snapshot(
                 etcdVersion,
                 members,
                 false,
-                Provenance.UNKNOWN,
+                SnapshotProvenance.UNKNOWN,
                 List.of(),
                 OptionalLong.empty(),
                 OptionalLong.empty());
@@ -146,12 +146,12 @@ public record Snapshot(
         return evidence().stream().map(Evidence::at).max(Instant::compareTo).orElseThrow();
     }
 
-    public DataVersion version() {
-        return new DataVersion(Optional.of(id.cluster()), revision, takenAt);
+    public DataStateVersion version() {
+        return new DataStateVersion(Optional.of(id.cluster()), revision, takenAt);
     }
 
-    public SnapshotPoint point() {
-        return new SnapshotPoint(id, takenAt, revision);
+    public SnapshotPosition point() {
+        return new SnapshotPosition(id, takenAt, revision);
     }
 
     /** As it is kept. */
@@ -234,7 +234,7 @@ public record Snapshot(
                     field(json, "etcdVersion").getAsString(),
                     members,
                     new JsonPrimitive(true).equals(json.get("beforeRestore")),
-                    new Provenance(
+                    new SnapshotProvenance(
                             text(json, "savedBy").map(MemberId::parseHex),
                             text(json, "agreedAt").map(Instant::parse),
                             new JsonPrimitive(true).equals(json.get("suspect")),
@@ -250,11 +250,11 @@ public record Snapshot(
         }
     }
 
-    private static Optional<Confirmation> confirmationIn(JsonObject json) {
+    private static Optional<SnapshotConfirmation> confirmationIn(JsonObject json) {
         return text(json, "confirmedBy")
-                .<Confirmation>map(id -> new Confirmation.Confirmed(MemberId.parseHex(id)))
+                .<SnapshotConfirmation>map(id -> new SnapshotConfirmation.Confirmed(MemberId.parseHex(id)))
                 .or(() -> text(json, "unconfirmed")
-                        .map(why -> new Confirmation.Unconfirmed(why.replaceAll("\\p{Cntrl}", " "))));
+                        .map(why -> new SnapshotConfirmation.Unconfirmed(why.replaceAll("\\p{Cntrl}", " "))));
     }
 
     private static String fieldOf(Evidence.Side side) {

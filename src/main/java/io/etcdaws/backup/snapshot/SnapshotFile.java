@@ -47,7 +47,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
     public static SnapshotFile unpack(String name, InputStream source, Path target, long limit) throws IOException {
         Files.deleteIfExists(target);
         try {
-            CheckedSnapshot data = CheckedSnapshot.orDatabase(name, Packing.remove(name, source));
+            ChecksumVerifyingStream data = ChecksumVerifyingStream.orDatabase(name, CompressionDetector.remove(name, source));
             write(name, data, target, limit);
             SnapshotFile file = new SnapshotFile(target, data.hasChecksum(), data.databaseSize());
             file.requireWhole(name);
@@ -63,7 +63,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
 
     /** Appends the checksum that {@code etcdutl snapshot restore} requires, unless the database has it. */
     public static void addChecksum(Path database) throws IOException {
-        if (Files.size(database) % CheckedSnapshot.SECTOR_BYTES == 0) {
+        if (Files.size(database) % ChecksumVerifyingStream.SECTOR_BYTES == 0) {
             MessageDigest digest = SnapshotStore.sha256Digest();
             Files.copy(database, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             Files.write(database, digest.digest(), StandardOpenOption.APPEND);
@@ -79,7 +79,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
             for (int count; (count = data.readNBytes(buffer, 0, buffer.length)) > 0; ) {
                 size += count;
-                if (size - CheckedSnapshot.HASH_BYTES > limit) {
+                if (size - ChecksumVerifyingStream.HASH_BYTES > limit) {
                     throw new Refused(String.format(
                             Locale.ROOT,
                             "%s unpacks to more than the %.1f MB that there is room for in %s. Make room on that disk,"

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Limit: a snapshot that was taken during writes can hold a few more revisions than its description says, and therefore than
  * {@code snapshot list} and the plan show. Its restore gives all of them.
  */
-record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, Spool.Limits limits) {
+record SnapshotWriter(SnapshotRepository snapshots, SnapshotStore store, String prefix, SnapshotStreamSpooler.Limits limits) {
     private static final int MOST_UPLOADS = 3;
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
 
@@ -41,7 +41,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
     }
 
     /** Starts again if the store loses the upload, or if half a snapshot has the name. That needs a new stream: the data is not kept. */
-    <E extends Exception> Result save(Snapshots.Origin<E> origin, Instant at, Instant now) throws IOException, E {
+    <E extends Exception> Result save(SnapshotRepository.Origin<E> origin, Instant at, Instant now) throws IOException, E {
         Instant named = at;
         Supplier<Duration> elapsed = Threads.stopwatch();
         for (int uploads = 1; ; uploads++) {
@@ -75,9 +75,9 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
     /** Empty if half a snapshot, or a suspect one, has that name. Nothing is left behind if the stream breaks or its checksum does not match. */
     private Optional<Result> write(SnapshotId id, MemberSnapshot member, Instant now, Instant begun)
             throws IOException {
-        CheckedSnapshot data = CheckedSnapshot.of(member);
-        try (Spool spool = Spool.start(member, limits, to -> compress(data, to));
-                SnapshotStore.Upload upload = store.create(prefix + id + Snapshots.DATA)) {
+        ChecksumVerifyingStream data = ChecksumVerifyingStream.of(member);
+        try (SnapshotStreamSpooler spool = SnapshotStreamSpooler.start(member, limits, to -> compress(data, to));
+                SnapshotStore.Upload upload = store.create(prefix + id + SnapshotRepository.DATA)) {
             spool.transferTo(upload);
             if (hasOnlyDescription(id)) {
                 return Optional.empty();
@@ -107,7 +107,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 member.quota(),
                 member.usersVersion());
         // If this fails, the data stays: the description may have arrived although its answer did not.
-        if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {
+        if (!store.writeText(prefix + id + SnapshotRepository.DESCRIPTION, saved.toJson())) {
             deleteDataUnlessDescribed(id);
             return Optional.empty();
         }
@@ -118,7 +118,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
     private boolean hasOnlyDescription(SnapshotId id) {
         try {
             List<String> files = store.list(prefix + id + ".");
-            return files.contains(prefix + id + Snapshots.DESCRIPTION) && !files.contains(prefix + id + Snapshots.DATA);
+            return files.contains(prefix + id + SnapshotRepository.DESCRIPTION) && !files.contains(prefix + id + SnapshotRepository.DATA);
         } catch (IOException e) {
             // A store that cannot list still gets the snapshot.
             return false;
@@ -132,7 +132,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
             try (InputStream data = snapshots.open(described.get())) {
                 data.transferTo(OutputStream.nullOutputStream());
             } catch (DamagedSnapshot e) {
-                store.delete(prefix + id + Snapshots.DATA);
+                store.delete(prefix + id + SnapshotRepository.DATA);
             }
         }
     }

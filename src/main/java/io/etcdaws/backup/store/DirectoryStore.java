@@ -1,6 +1,6 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.platform.IoProblem;
@@ -143,8 +143,8 @@ public final class DirectoryStore implements SnapshotStore {
         return recentIn(directory).after(after);
     }
 
-    private RecentNames recentIn(String directory) {
-        return new RecentNames(
+    private RecentFileIndex recentIn(String directory) {
+        return new RecentFileIndex(
                 root.resolve("@recent").resolve(directory.replaceFirst("^@", "")), root.resolve(directory));
     }
 

@@ -2,7 +2,7 @@ package io.etcdaws.backup.store;
 
 import io.etcdaws.platform.files.LimitedFile;
 
-/** Limits the memory of all {@link OrderedFetch}es from one store together, and the requests of each. Thread-safe. */
+/** Limits the memory of all {@link OrderedParallelFetch}es from one store together, and the requests of each. Thread-safe. */
 public final class FetchBudget {
     /** What a small file counts as. Of a larger one, the first request gets this much. */
     public static final int SMALL_BYTES = 256 * LimitedFile.KIB;

@@ -24,22 +24,22 @@ final class S3Download extends BulkInputStream {
         }
     }
 
-    private final S3Bucket bucket;
+    private final S3BucketClient bucket;
     private final String key;
     private final String url;
     private final @Nullable String version;
     private final DownloadCache.Entry content;
-    private final OrderedFetch<Range> ranges;
+    private final OrderedParallelFetch<Range> ranges;
     private final Deque<ByteBuffer> unread = new ArrayDeque<>();
     private long received;
     private long requested;
 
-    S3Download(S3Bucket bucket, String key, Optional<Version> version) throws IOException {
+    S3Download(S3BucketClient bucket, String key, Optional<Version> version) throws IOException {
         this.bucket = bucket;
         this.key = key;
         this.url = bucket.urlOf(key);
         this.version = version.map(Version::id).orElse(null);
-        this.ranges = new OrderedFetch<>(bucket.budget());
+        this.ranges = new OrderedParallelFetch<>(bucket.budget());
         Optional<DownloadCache.Entry> cached = bucket.cache().find(url, version.map(Version::etag));
         if (cached.isPresent()) {
             this.content = cached.get();
@@ -58,13 +58,13 @@ final class S3Download extends BulkInputStream {
         receive(first);
     }
 
-    static void firstByte(S3Bucket bucket, String key) throws IOException {
+    static void firstByte(S3BucketClient bucket, String key) throws IOException {
         get(bucket, key, null, "", 0, 1).awaitSmall();
     }
 
     /** With an ETag, it fails if the object has been replaced. */
-    private static S3Bucket.Call<Range> get(
-            S3Bucket bucket, String key, @Nullable String version, String etag, long from, long length) {
+    private static S3BucketClient.Call<Range> get(
+            S3BucketClient bucket, String key, @Nullable String version, String etag, long from, long length) {
         return bucket.start(
                 version == null ? "s3:GetObject" : "s3:GetObjectVersion",
                 s3 -> s3.getObject(

@@ -33,7 +33,7 @@ public final class S3Store implements SnapshotStore {
     private static final Logger log = LoggerFactory.getLogger(S3Store.class);
 
     private final URI location;
-    private final S3Bucket bucket;
+    private final S3BucketClient bucket;
     private final String prefix;
 
     /**
@@ -57,7 +57,7 @@ public final class S3Store implements SnapshotStore {
             Optional<S3Encryption> encryption,
             DownloadResources downloads) {
         this.location = location;
-        this.bucket = new S3Bucket(system, settings, location, region, endpoint, encryption, downloads);
+        this.bucket = new S3BucketClient(system, settings, location, region, endpoint, encryption, downloads);
         String path = location.getPath().replaceAll("^/+|/+$", "");
         this.prefix = path.isEmpty() ? "" : path + "/";
     }
@@ -148,11 +148,11 @@ public final class S3Store implements SnapshotStore {
         try {
             return new S3Download(bucket, prefix + name, version);
         } catch (IOException e) {
-            if (S3Refusal.is("NoSuchKey", e)) {
+            if (S3ErrorResponse.is("NoSuchKey", e)) {
                 throw new NoSuchFileException(location + "/" + name);
             }
             // Only an empty object has no first byte.
-            if (S3Refusal.is("InvalidRange", e)) {
+            if (S3ErrorResponse.is("InvalidRange", e)) {
                 return InputStream.nullInputStream();
             }
             throw e;

@@ -45,7 +45,7 @@ final class S3Upload extends SnapshotStore.Upload {
     /** How long cancelled work waits for the abort, because its store may be closed next. */
     private static final Duration TIME_TO_ABORT = Duration.ofSeconds(2);
 
-    private final S3Bucket bucket;
+    private final S3BucketClient bucket;
     private final String key;
 
     /** Distinguishes an object of this upload from another one, if the answer to its last request was lost. */
@@ -53,7 +53,7 @@ final class S3Upload extends SnapshotStore.Upload {
 
     private final List<CompletedPart> parts = new ArrayList<>();
     private Optional<String> id = Optional.empty();
-    private Optional<S3Bucket.Call<CompletedPart>> sending = Optional.empty();
+    private Optional<S3BucketClient.Call<CompletedPart>> sending = Optional.empty();
 
     /** Most files are small, so the first part grows as needed. */
     private byte[] part = new byte[PIECE_BYTES];
@@ -61,7 +61,7 @@ final class S3Upload extends SnapshotStore.Upload {
     private int filled;
     private Optional<byte[]> free = Optional.empty();
 
-    S3Upload(S3Bucket bucket, String key) {
+    S3Upload(S3BucketClient bucket, String key) {
         this.bucket = bucket;
         this.key = key;
     }
@@ -120,7 +120,7 @@ final class S3Upload extends SnapshotStore.Upload {
                 sending = Optional.empty();
             }
         } catch (IOException e) {
-            throw S3Refusal.in(e).filter(S3Refusal::isAboutLostParts).isPresent() ? new UploadLost(e) : e;
+            throw S3ErrorResponse.in(e).filter(S3ErrorResponse::isAboutLostParts).isPresent() ? new UploadLost(e) : e;
         }
     }
 
@@ -147,8 +147,8 @@ final class S3Upload extends SnapshotStore.Upload {
             id = Optional.empty();
             return true;
         } catch (IOException e) {
-            Optional<S3Refusal> refusal = S3Refusal.in(e);
-            if (refusal.filter(S3Refusal::isFailedCondition).isPresent()) {
+            Optional<S3ErrorResponse> refusal = S3ErrorResponse.in(e);
+            if (refusal.filter(S3ErrorResponse::isFailedCondition).isPresent()) {
                 return isOwn();
             }
             if (refusal.filter(it -> it.isConflict() || it.isAboutLostParts()).isPresent()) {
@@ -186,12 +186,12 @@ final class S3Upload extends SnapshotStore.Upload {
                 }
                 return true;
             } catch (IOException e) {
-                Optional<S3Refusal> refusal = S3Refusal.in(e);
-                if (refusal.filter(S3Refusal::isFailedCondition).isPresent()) {
+                Optional<S3ErrorResponse> refusal = S3ErrorResponse.in(e);
+                if (refusal.filter(S3ErrorResponse::isFailedCondition).isPresent()) {
                     return isOwn();
                 }
                 // Another writer was about to finish; S3 asks to try again.
-                if (refusal.filter(S3Refusal::isConflict).isEmpty() || conflicts == MOST_CONFLICTS) {
+                if (refusal.filter(S3ErrorResponse::isConflict).isEmpty() || conflicts == MOST_CONFLICTS) {
                     throw e;
                 }
             }
@@ -210,13 +210,13 @@ final class S3Upload extends SnapshotStore.Upload {
         if (id.isPresent()) {
             String upload = id.get();
             id = Optional.empty();
-            sending.ifPresent(S3Bucket.Call::cancel);
+            sending.ifPresent(S3BucketClient.Call::cancel);
             abort(bucket, key, upload);
         }
     }
 
     /** Begins an upload in parts. If copies of the request begin more uploads, those are discarded. */
-    static CreateMultipartUploadResponse begin(S3Bucket bucket, CreateMultipartUploadRequest request)
+    static CreateMultipartUploadResponse begin(S3BucketClient bucket, CreateMultipartUploadRequest request)
             throws IOException {
         AtomicReference<Optional<CreateMultipartUploadResponse>> first = new AtomicReference<>(Optional.empty());
         return bucket.callSmall(
@@ -233,7 +233,7 @@ final class S3Upload extends SnapshotStore.Upload {
                         .copy()); // A cancellation must not skip the step above.
     }
 
-    private static S3Bucket.Call<?> startAbort(S3Bucket bucket, String key, String upload) {
+    private static S3BucketClient.Call<?> startAbort(S3BucketClient bucket, String key, String upload) {
         return bucket.start(
                 "s3:AbortMultipartUpload",
                 s3 -> s3.abortMultipartUpload(
@@ -241,7 +241,7 @@ final class S3Upload extends SnapshotStore.Upload {
     }
 
     /** Discards the parts of an upload, if S3 still has it. The request has its own thread, so that a cancellation does not end it. */
-    static void abort(S3Bucket bucket, String key, String upload) throws IOException {
+    static void abort(S3BucketClient bucket, String key, String upload) throws IOException {
         CompletableFuture<?> aborted = Threads.start(
                         "abort-upload", () -> startAbort(bucket, key, upload).awaitSmall())
                 .result();
@@ -256,7 +256,7 @@ final class S3Upload extends SnapshotStore.Upload {
             if (!(e.getCause() instanceof IOException refusal)) {
                 throw e;
             }
-            if (!S3Refusal.is("NoSuchUpload", refusal)) {
+            if (!S3ErrorResponse.is("NoSuchUpload", refusal)) {
                 throw refusal;
             }
         }

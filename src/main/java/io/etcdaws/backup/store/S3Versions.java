@@ -1,6 +1,6 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.backup.rules.FileVersion;
+import io.etcdaws.backup.rules.S3ObjectVersion;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class S3Versions {
 
     interface Visitor {
         /** Returns whether it wants the next one. */
-        boolean visit(FileVersion version) throws IOException;
+        boolean visit(S3ObjectVersion version) throws IOException;
     }
 
     /** A version, or without an id the marker of a deletion. */
@@ -54,15 +54,15 @@ public final class S3Versions {
     }
 
     private final S3Store store;
-    private final S3Bucket bucket;
+    private final S3BucketClient bucket;
     private final String prefix;
     private final Sender sender;
 
-    S3Versions(S3Store store, S3Bucket bucket, String prefix) {
+    S3Versions(S3Store store, S3BucketClient bucket, String prefix) {
         this(store, bucket, prefix, Retry.Attempt::run);
     }
 
-    private S3Versions(S3Store store, S3Bucket bucket, String prefix, Sender sender) {
+    private S3Versions(S3Store store, S3BucketClient bucket, String prefix, Sender sender) {
         this.store = store;
         this.bucket = bucket;
         this.prefix = prefix;
@@ -76,7 +76,7 @@ public final class S3Versions {
 
     /** Whether a failure means that the store has no versions, or that the role may not read them. */
     public static boolean areUnavailable(Exception failure) {
-        return S3Refusal.in(failure).filter(S3Refusal::isUnsupported).isPresent()
+        return S3ErrorResponse.in(failure).filter(S3ErrorResponse::isUnsupported).isPresent()
                 || (failure.getCause() instanceof AwsFailure cause && cause.kind() == AwsFailure.Kind.DENIED);
     }
 
@@ -89,11 +89,11 @@ public final class S3Versions {
 
     /** The store as it was at that time. It can only be read. */
     public SnapshotStore asOf(Instant time) {
-        return new StoreAsOf(store, this, time);
+        return new PointInTimeStore(store, this, time);
     }
 
     /** Passes on the versions of the files whose names begin with one text and go on above another, by name, while the visitor returns true. */
-    public void visit(String start, String after, Predicate<FileVersion> visitor) throws IOException {
+    public void visit(String start, String after, Predicate<S3ObjectVersion> visitor) throws IOException {
         visitPages(request(start, after), visitor::test);
     }
 
@@ -103,16 +103,16 @@ public final class S3Versions {
     }
 
     /** The first versions that {@link #visit} would pass on, usually from one short page. */
-    public List<FileVersion> firstAfter(String start, String after, int most) throws IOException {
-        List<FileVersion> first = new ArrayList<>();
+    public List<S3ObjectVersion> firstAfter(String start, String after, int most) throws IOException {
+        List<S3ObjectVersion> first = new ArrayList<>();
         // A deleted file also has a marker.
         visitPages(request(start, after).maxKeys(2 * most), it -> first.add(it) && first.size() < most);
         return first;
     }
 
     /** Like {@link #visit}, but passes on the {@link #originals}. */
-    public void visitOriginals(String start, String after, Predicate<FileVersion> visitor) throws IOException {
-        List<FileVersion> batch = new ArrayList<>();
+    public void visitOriginals(String start, String after, Predicate<S3ObjectVersion> visitor) throws IOException {
+        List<S3ObjectVersion> batch = new ArrayList<>();
         visitPages(request(start, after), version -> {
             if (batch.size() >= BATCH && !batch.get(batch.size() - 1).name().equals(version.name())) {
                 boolean wantsMore = originals(batch).stream().allMatch(visitor);
@@ -123,7 +123,7 @@ public final class S3Versions {
             }
             return batch.add(version);
         });
-        for (FileVersion original : originals(batch)) {
+        for (S3ObjectVersion original : originals(batch)) {
             if (!visitor.test(original)) {
                 return;
             }
@@ -146,7 +146,7 @@ public final class S3Versions {
     }
 
     /** The beginning of a content. */
-    public byte[] read(FileVersion version, int mostBytes) throws IOException {
+    public byte[] read(S3ObjectVersion version, int mostBytes) throws IOException {
         return sender.send(() -> {
             try (InputStream content =
                     store.open(version.name(), Optional.of(new S3Download.Version(version.id(), version.etag())))) {
@@ -155,33 +155,33 @@ public final class S3Versions {
         });
     }
 
-    /** Applies {@link FileVersion#originals} to what {@link #visit} has passed on. */
-    public List<FileVersion> originals(List<FileVersion> listed) throws IOException {
-        Map<String, List<FileVersion>> byName = new LinkedHashMap<>();
+    /** Applies {@link S3ObjectVersion#originals} to what {@link #visit} has passed on. */
+    public List<S3ObjectVersion> originals(List<S3ObjectVersion> listed) throws IOException {
+        Map<String, List<S3ObjectVersion>> byName = new LinkedHashMap<>();
         listed.forEach(it ->
                 byName.computeIfAbsent(it.name(), name -> new ArrayList<>()).add(0, it));
-        Map<FileVersion, String> heads = hashHeads(byName.values().stream()
+        Map<S3ObjectVersion, String> heads = hashHeads(byName.values().stream()
                 .flatMap(same -> same.stream()
                         .filter(it -> it.size() > 0
                                 && same.stream()
                                         .anyMatch(other -> other.size() == it.size()
                                                 && !other.etag().equals(it.etag()))))
                 .toList());
-        BiPredicate<FileVersion, FileVersion> sameContent =
+        BiPredicate<S3ObjectVersion, S3ObjectVersion> sameContent =
                 (one, other) -> one.size() == other.size() && Objects.equals(heads.get(one), heads.get(other));
         return byName.values().stream()
-                .flatMap(it -> FileVersion.originals(it, sameContent).stream())
+                .flatMap(it -> S3ObjectVersion.originals(it, sameContent).stream())
                 .toList();
     }
 
-    private Map<FileVersion, String> hashHeads(List<FileVersion> files) throws IOException {
-        Map<FileVersion, String> hashes = new HashMap<>();
-        OrderedFetch.forEach(
+    private Map<S3ObjectVersion, String> hashHeads(List<S3ObjectVersion> files) throws IOException {
+        Map<S3ObjectVersion, String> hashes = new HashMap<>();
+        OrderedParallelFetch.forEach(
                 bucket.budget(), files, file -> sender.send(() -> hashHead(file).await()), hashes::put);
         return hashes;
     }
 
-    private S3Bucket.Call<String> hashHead(FileVersion file) {
+    private S3BucketClient.Call<String> hashHead(S3ObjectVersion file) {
         return bucket.start(
                 "s3:GetObjectVersion",
                 s3 -> s3.getObject(
@@ -197,8 +197,8 @@ public final class S3Versions {
                         }));
     }
 
-    private FileVersion version(Entry entry, Optional<Entry> newer) {
-        return new FileVersion(
+    private S3ObjectVersion version(Entry entry, Optional<Entry> newer) {
+        return new S3ObjectVersion(
                 entry.key().substring(prefix.length()),
                 entry.id().orElseThrow(),
                 entry.at().truncatedTo(ChronoUnit.SECONDS),

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Files by name, in a directory or in an S3 bucket. {@code Snapshots} decides about names and contents.
+ * Files by name, in a directory or in an S3 bucket. {@code SnapshotRepository} decides about names and contents.
  *
  * <p>All methods block. They fail with an {@link IOException} whose message says what failed and what to do. Thread-safe.
  */
@@ -87,7 +87,7 @@ public interface SnapshotStore extends AutoCloseable {
      */
     InputStream open(String name) throws IOException;
 
-    /** For an {@link OrderedFetch} from this store. */
+    /** For an {@link OrderedParallelFetch} from this store. */
     default FetchBudget fetchBudget() {
         return FetchBudget.small();
     }

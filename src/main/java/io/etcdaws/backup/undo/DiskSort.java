@@ -1,6 +1,6 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.undo.EtcdKey;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ public final class DiskSort<T extends DiskSort.Item> {
     private static final int ITEM_BYTES = 110;
 
     public interface Item {
-        Key key();
+        EtcdKey key();
 
         byte[] toBytes();
     }
@@ -42,7 +42,7 @@ public final class DiskSort<T extends DiskSort.Item> {
     private final PriorityQueue<Run<T>> runs = new PriorityQueue<>();
     private long recentBytes;
 
-    public DiskSort(Decoder<T> decoder, Scratch scratch) {
+    public DiskSort(Decoder<T> decoder, UndoScratchSpace scratch) {
         this.decoder = decoder;
         this.sorted = scratch.newBuffer();
     }
@@ -73,7 +73,7 @@ public final class DiskSort<T extends DiskSort.Item> {
     }
 
     /** The key of the next item. Nothing can be added from then on. */
-    public Optional<Key> nextKey() throws IOException {
+    public Optional<EtcdKey> nextKey() throws IOException {
         if (!recent.isEmpty()) {
             endRun();
         }

@@ -14,12 +14,12 @@ final class SpillBuffer implements Closeable {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
 
-    private final Scratch scratch;
+    private final UndoScratchSpace scratch;
     private final NamelessFile file;
     private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
     private long checked;
 
-    SpillBuffer(Scratch scratch) {
+    SpillBuffer(UndoScratchSpace scratch) {
         this.scratch = scratch;
         this.file = new NamelessFile(scratch.directory());
     }

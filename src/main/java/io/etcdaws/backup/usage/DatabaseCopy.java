@@ -1,11 +1,11 @@
 package io.etcdaws.backup.usage;
 
-import io.etcdaws.backup.Backup;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.usage.Contents;
-import io.etcdaws.backup.snapshot.CheckedSnapshot;
+import io.etcdaws.backup.rules.usage.DatabaseContents;
+import io.etcdaws.backup.snapshot.ChecksumVerifyingStream;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -57,7 +57,7 @@ public record DatabaseCopy(
     private static final int BUFFER_BYTES = 256 * 1024;
 
     /** Takes a snapshot, of this node's member if possible. It is empty if no voter answers. */
-    public static Optional<DatabaseCopy> ofMember(ClusterAccess access, Observation seen, Scratch scratch)
+    public static Optional<DatabaseCopy> ofMember(ClusterAccess access, Observation seen, UndoScratchSpace scratch)
             throws IOException, CredentialsException {
         Map<Address, PeerState.Serving> voters = new LinkedHashMap<>();
         seen.peers().forEach((address, state) -> {
@@ -81,7 +81,7 @@ public record DatabaseCopy(
         Path file = scratch.directory().resolve(FILE);
         try (MemberSnapshot snapshot = access.snapshot(address);
                 OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES)) {
-            CheckedSnapshot.of(snapshot).transferTo(out);
+            ChecksumVerifyingStream.of(snapshot).transferTo(out);
         }
         return Optional.of(new DatabaseCopy(
                 file,
@@ -106,7 +106,7 @@ public record DatabaseCopy(
     }
 
     /** Fetches the newest snapshot. The later changes cannot be added, because compactions are not recorded. */
-    public static DatabaseCopy ofBackup(Backup backup, Scratch scratch) throws IOException, CommandFailed {
+    public static DatabaseCopy ofBackup(BackupReader backup, UndoScratchSpace scratch) throws IOException, CommandFailed {
         Optional<SnapshotId> newest = backup.files().newest(Instant.now());
         Snapshot snapshot = backup.catalog().readable().stream()
                 .filter(it -> newest.equals(Optional.of(it.id())))
@@ -129,15 +129,15 @@ public record DatabaseCopy(
     }
 
     /** Deletes the copy, which has all secrets. */
-    public Contents count(Optional<KeySet> selection, Scratch scratch) throws IOException {
+    public DatabaseContents count(Optional<KeySet> selection, UndoScratchSpace scratch) throws IOException {
         try (DatabaseFile database = new DatabaseFile(file)) {
             Files.delete(file);
-            return Census.of(database, selection, scratch);
+            return DatabaseUsageCounter.of(database, selection, scratch);
         }
     }
 
     /** A time from which on the whole history is kept. Without a member's word, the oldest snapshot after the compacted revision gives it. */
-    public Optional<Instant> historySince(long compacted, Optional<Backup> backup) {
+    public Optional<Instant> historySince(long compacted, Optional<BackupReader> backup) {
         if (lastCompaction.isPresent() || compacted == 0 || backup.isEmpty()) {
             return lastCompaction;
         }

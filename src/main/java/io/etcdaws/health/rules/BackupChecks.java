@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.health.rules.Checkup.Facts;
@@ -33,7 +33,7 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
             }
             return;
         }
-        Backups backups = stored.backups();
+        BackupStatus backups = stored.backups();
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             reportNoSnapshot();
         }

@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
@@ -72,7 +72,7 @@ public final class Checkup {
      * @param problem why all this is unknown
      */
     public record Stored(
-            Backups backups,
+            BackupStatus backups,
             Optional<Instant> lastDrill,
             Optional<OrphanedSnapshots> orphaned,
             Optional<Problem> unsafeNeighbor,
@@ -80,7 +80,7 @@ public final class Checkup {
             Optional<RecordingHealth> recording,
             Optional<Check> bucket,
             Optional<String> problem) {
-        public static Stored unread(Backups backups, Optional<String> problem) {
+        public static Stored unread(BackupStatus backups, Optional<String> problem) {
             return new Stored(
                     backups,
                     Optional.empty(),

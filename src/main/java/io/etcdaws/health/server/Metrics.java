@@ -1,8 +1,8 @@
 package io.etcdaws.health.server;
 
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.report.OldNames;
@@ -72,7 +72,7 @@ public final class Metrics implements RoundListener {
     private volatile Instant convergedAt;
     private volatile Optional<Observation> seen = Optional.empty();
 
-    private volatile Optional<Backups> backups = Optional.empty();
+    private volatile Optional<BackupStatus> backups = Optional.empty();
     private volatile Optional<RecordingHealth> recording = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
     private volatile Optional<Instant> agreedAt = Optional.empty();
@@ -134,7 +134,7 @@ public final class Metrics implements RoundListener {
         gauge(
                 "last_snapshot_timestamp_seconds",
                 "When the newest good snapshot was taken, in seconds since 1970.",
-                at -> backups.flatMap(Backups::newest)
+                at -> backups.flatMap(BackupStatus::newest)
                         .ifPresent(newest -> at.call((double) newest.takenAt().getEpochSecond())));
         gauge(
                 "since_data_agreed_seconds",
@@ -180,17 +180,17 @@ public final class Metrics implements RoundListener {
                 "restorable_from_timestamp_seconds",
                 "The begin of the last span in which any revision can be restored, in seconds since 1970.",
                 at -> restorable()
-                        .flatMap(Restorable::last)
+                        .flatMap(RestorableRanges::last)
                         .ifPresent(it -> at.call((double) it.from().getEpochSecond())));
         gauge(
                 "restorable_to_timestamp_seconds",
                 "The last change or snapshot of that span, in seconds since 1970.",
                 at -> restorable()
-                        .flatMap(Restorable::last)
+                        .flatMap(RestorableRanges::last)
                         .ifPresent(it -> at.call((double) it.to().getEpochSecond())));
     }
 
-    private Optional<Restorable> restorable() {
+    private Optional<RestorableRanges> restorable() {
         return recording.flatMap(RecordingHealth::restorable);
     }
 
@@ -252,7 +252,7 @@ public final class Metrics implements RoundListener {
         defaultToken = OldNames.hasDefaultToken(inUse);
     }
 
-    public void backups(Backups known) {
+    public void backups(BackupStatus known) {
         backups = Optional.of(known);
     }
 

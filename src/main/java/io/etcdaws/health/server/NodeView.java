@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.Restorable;
+import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.Headline;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
@@ -44,10 +44,10 @@ final class NodeView {
                 health.restorable()
                         .map(it -> it.spans().stream().map(NodeView::span).toList())
                         .orElse(null),
-                health.restorable().filter(Restorable::endsInGap).isPresent());
+                health.restorable().filter(RestorableRanges::endsInGap).isPresent());
     }
 
-    private static RecordingView.Span span(Restorable.Span span) {
+    private static RecordingView.Span span(RestorableRanges.Span span) {
         return new RecordingView.Span(
                 span.from().toString(), span.to().toString(), span.firstRevision(), span.lastRevision());
     }

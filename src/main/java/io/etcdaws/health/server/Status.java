@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.page.Headline;
 import io.etcdaws.health.page.View;
@@ -57,7 +57,7 @@ public final class Status implements RoundListener {
     private final OpenConditions conditions;
     private Optional<Round> last = Optional.empty();
     private Optional<Round> observed = Optional.empty();
-    private Optional<Backups> backups = Optional.empty();
+    private Optional<BackupStatus> backups = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private OptionalLong quota = OptionalLong.empty();
     private Function<Address, Optional<Instant>> expiry = address -> Optional.empty();
@@ -110,7 +110,7 @@ public final class Status implements RoundListener {
         problem = found;
     }
 
-    public synchronized void backups(Backups known) {
+    public synchronized void backups(BackupStatus known) {
         backups = Optional.of(known);
         timeline.backups(known, clock.toWallClock(clock.instant()));
     }
@@ -237,7 +237,7 @@ public final class Status implements RoundListener {
         return json;
     }
 
-    private static JsonObject backups(Backups backups, Instant now) {
+    private static JsonObject backups(BackupStatus backups, Instant now) {
         JsonObject json = new JsonObject();
         backups.location().ifPresent(it -> json.addProperty("location", it));
         backups.newest().ifPresent(it -> {

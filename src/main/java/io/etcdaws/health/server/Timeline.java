@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
-import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.SnapshotPoint;
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.health.page.Card;
 import io.etcdaws.health.page.Event;
 import io.etcdaws.health.page.Event.Topic;
@@ -27,7 +27,7 @@ final class Timeline {
     private final Journal journal = new Journal();
     private Map<String, Card> cards = Map.of();
 
-    private Optional<SnapshotPoint> snapshot = Optional.empty();
+    private Optional<SnapshotPosition> snapshot = Optional.empty();
     private String decision = "";
     private ClusterVerdict verdict = new ClusterVerdict(ClusterVerdict.Level.PROBLEM, "Not known yet");
     private Instant since;
@@ -157,7 +157,7 @@ final class Timeline {
         journal.add(audit.at(), Topic.ETCD, text, reason.rule().toString(), evidence(reason));
     }
 
-    void backups(Backups known, Instant now) {
+    void backups(BackupStatus known, Instant now) {
         if (known.newest().isPresent() && !known.newest().equals(snapshot)) {
             snapshot = known.newest();
             String location = known.location().orElse("");

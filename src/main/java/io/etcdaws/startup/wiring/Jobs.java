@@ -1,25 +1,25 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.jobs.BackupParts;
-import io.etcdaws.backup.jobs.BackupStore;
-import io.etcdaws.backup.jobs.DrillJob;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.jobs.BackupJobDependencies;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
+import io.etcdaws.backup.jobs.RestoreDrillJob;
 import io.etcdaws.backup.jobs.ExtraSnapshotJob;
-import io.etcdaws.backup.jobs.MarkSuspectJob;
+import io.etcdaws.backup.jobs.MarkSuspectBackupJob;
 import io.etcdaws.backup.jobs.PruneJob;
-import io.etcdaws.backup.jobs.RecordJob;
-import io.etcdaws.backup.jobs.RestorableJob;
+import io.etcdaws.backup.jobs.RecordChangesJob;
+import io.etcdaws.backup.jobs.RestorableRangesJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
 import io.etcdaws.backup.recovery.LaunchHookJob;
 import io.etcdaws.backup.recovery.RecoveryJob;
 import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.recovery.SignOfLifeJob;
-import io.etcdaws.backup.rules.Confirmation;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.snapshot.Drill;
-import io.etcdaws.backup.snapshot.ImmediateSnapshot;
+import io.etcdaws.backup.rules.SnapshotConfirmation;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.DefragmentJob;
 import io.etcdaws.maintenance.DiskJob;
 import io.etcdaws.maintenance.LeaderJob;
@@ -67,7 +67,7 @@ public final class Jobs implements RoundListener {
     private static final Duration TO_CONFIRM_LAST_SNAPSHOT = Duration.ofSeconds(5);
 
     /** Receives what the jobs have found and done. */
-    public interface Reports extends BackupParts.Reports, Interventions {
+    public interface Reports extends BackupJobDependencies.Reports, Interventions {
         default void quota(OptionalLong bytes) {}
 
         default void agreement(Agreement agreement) {}
@@ -80,8 +80,8 @@ public final class Jobs implements RoundListener {
     public record Parts(
             Settings settings,
             MaintenanceClient client,
-            BackupStore store,
-            Drill drill,
+            LazySnapshotStore store,
+            RestoreDrill drill,
             Supplier<RestoreAccess> restores,
             OwnDisk disk,
             WitnessStore witnesses,
@@ -90,22 +90,22 @@ public final class Jobs implements RoundListener {
             MonotonicClock clock,
             OpenConditions conditions,
             Jobs.Reports reports)
-            implements BackupParts {}
+            implements BackupJobDependencies {}
 
     static final List<Entry<Parts, ?>> ALL = List.of(
             new Entry<>("snapshot", SnapshotJob::new),
-            new Entry<>("drill", DrillJob::new),
+            new Entry<>("drill", RestoreDrillJob::new),
             new Entry<>("prune", PruneJob::new),
-            new Entry<>(RecordJob.NAME, it -> new RecordJob(it, it.reports()::roundWanted)),
+            new Entry<>(RecordChangesJob.NAME, it -> new RecordChangesJob(it, it.reports()::roundWanted)),
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
-            new Entry<>("restorable", RestorableJob::new),
+            new Entry<>("restorable", RestorableRangesJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
             new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
             new Entry<>("launch-hook", it -> new LaunchHookJob(it, it.restores())),
             new Entry<>(
                     "compare",
                     it -> new CompareJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),
-            new Entry<>("mark-suspect", MarkSuspectJob::new),
+            new Entry<>("mark-suspect", MarkSuspectBackupJob::new),
             new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
             new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
@@ -186,15 +186,15 @@ public final class Jobs implements RoundListener {
     }
 
     private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
-        try (BackupStore own = parts.store().another()) {
-            Backup backup = new Backup(own.snapshots(seen));
-            List<Provenance> earlier = backup.catalog().readable().stream()
+        try (LazySnapshotStore own = parts.store().another()) {
+            BackupReader backup = new BackupReader(own.snapshots(seen));
+            List<SnapshotProvenance> earlier = backup.catalog().readable().stream()
                     .map(Snapshot::provenance)
                     .toList();
-            Snapshots snapshots = backup.files()
-                    .from(Provenance.of(seen, agreement()), data -> Confirmation.ofStopped(data.from(), earlier));
+            SnapshotRepository snapshots = backup.files()
+                    .from(SnapshotProvenance.of(seen, agreement()), data -> SnapshotConfirmation.ofStopped(data.from(), earlier));
             ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
-            return ImmediateSnapshot.saveIfNewer(snapshots, backup.trusted(cluster), files::stoppedSnapshot)
+            return OnDemandSnapshotSaver.saveIfNewer(snapshots, backup.trusted(cluster), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
                             + ") from the files of the stopped etcd")
                     .orElse("the last snapshot has all writes of the stopped etcd");
@@ -203,11 +203,11 @@ public final class Jobs implements RoundListener {
 
     /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
     private String saveLast(Parts parts, Observation seen) throws IOException {
-        try (BackupStore own = parts.store().another()) {
-            Snapshot saved = ImmediateSnapshot.save(
+        try (LazySnapshotStore own = parts.store().another()) {
+            Snapshot saved = OnDemandSnapshotSaver.save(
                     own.snapshots(seen)
                             .from(
-                                    Provenance.of(seen, agreement()),
+                                    SnapshotProvenance.of(seen, agreement()),
                                     parts.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
                     () -> parts.client().snapshot(parts.own(seen)));
             return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")"

@@ -2,14 +2,14 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RestoreCommand;
-import io.etcdaws.backup.drill.LocalDrill;
-import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.drill.LocalRestoreDrill;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
 import io.etcdaws.backup.recovery.SessionAccess;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.DownloadCache;
-import io.etcdaws.backup.store.SnapshotStores;
+import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.health.HealthCollector;
 import io.etcdaws.health.rules.PeriodicState;
 import io.etcdaws.health.server.Liveness;
@@ -151,12 +151,12 @@ final class PeriodicAssembly implements Jobs.Reports {
         Jobs.Parts parts = new Jobs.Parts(
                 settings,
                 client,
-                new BackupStore(seen -> SnapshotStores.open(
+                new LazySnapshotStore(seen -> SnapshotStoreFactory.open(
                         settings.snapshots().location().orElseThrow(),
                         settings,
                         seen.self().region(),
                         system)),
-                new LocalDrill(
+                new LocalRestoreDrill(
                         client,
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
@@ -214,7 +214,7 @@ final class PeriodicAssembly implements Jobs.Reports {
     }
 
     @Override
-    public void backups(Backups backups) {
+    public void backups(BackupStatus backups) {
         metrics.backups(backups);
         status.backups(backups);
     }

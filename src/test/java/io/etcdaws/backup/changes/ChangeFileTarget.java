@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.fuzz.FuzzTarget;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.ByteArrayInputStream;
@@ -20,7 +20,7 @@ import java.util.zip.GZIPOutputStream;
 
 /** Any content is read or refused with a reason, and what is read has the revisions of the name. */
 public final class ChangeFileTarget implements FuzzTarget {
-    private static final ChangeFile FILE = new ChangeFile(2, 3, Samples.T0, 0, false);
+    private static final ChangeFileName FILE = new ChangeFileName(2, 3, Samples.T0, 0, false);
 
     @Override
     public List<byte[]> seeds() {
@@ -43,14 +43,14 @@ public final class ChangeFileTarget implements FuzzTarget {
     private static void read(byte[] content) throws IOException {
         Set<Long> revisions = new TreeSet<>();
         try {
-            ChangeReader.read(new ByteArrayInputStream(content), Samples.CLUSTER, FILE, new ChangeListener() {
+            ChangeFileReader.read(new ByteArrayInputStream(content), Samples.CLUSTER, FILE, new ChangeFileListener() {
                 @Override
                 public void changed(KeyChange change) {
                     revisions.add(change.revision());
                 }
             });
             assertEquals(Set.of(2L, 3L), revisions);
-        } catch (ChangeReader.Unreadable e) {
+        } catch (ChangeFileReader.Unreadable e) {
             assertTrue(String.valueOf(e.getMessage()).matches("(is damaged|has an unknown format).+"), e::getMessage);
         }
     }

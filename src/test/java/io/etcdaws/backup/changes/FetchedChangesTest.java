@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.ByteArrayOutputStream;
@@ -29,26 +29,26 @@ public class FetchedChangesTest {
     /** Revision N writes one key, N seconds after T0. */
     public static byte[] content(long first, long last) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ChangeWriter writer = new ChangeWriter(bytes, Samples.CLUSTER)) {
+        try (ChangeFileWriter writer = new ChangeFileWriter(bytes, Samples.CLUSTER)) {
             for (long revision = first; revision <= last; revision++) {
                 writer.beginRevision(revision, Samples.T0.plusSeconds(revision));
                 writer.lease(7, OptionalLong.of(60));
                 writer.change(new KeyChange(
                         revision, ByteString.fromString("key"), ByteString.fromString("value"), revision % 2, 0));
             }
-            writer.hash(new RecordedHash(last, -1, 99));
+            writer.hash(new RecordedKeyHash(last, -1, 99));
             writer.end(0);
         }
         return bytes.toByteArray();
     }
 
-    private ChangeFiles files() {
-        return Snapshots.of(new DirectoryStore(directory.resolve("store")), "etcd")
+    private ChangeFileDirectory files() {
+        return SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), "etcd")
                 .changesOf(Samples.CLUSTER);
     }
 
     private void store(long first, long last, byte[] content) throws IOException {
-        files().write(new ChangeFile(first, last, Samples.T0.plusSeconds(last), 0, false), to -> to.write(content));
+        files().write(new ChangeFileName(first, last, Samples.T0.plusSeconds(last), 0, false), to -> to.write(content));
     }
 
     private void store(long first, long last) throws IOException {
@@ -61,7 +61,7 @@ public class FetchedChangesTest {
 
     private static List<Long> revisionsIn(FetchedChanges changes) throws IOException {
         List<Long> revisions = new ArrayList<>();
-        changes.read(changes.after(), new ChangeListener() {
+        changes.read(changes.after(), new ChangeFileListener() {
             @Override
             public void changed(KeyChange change) {
                 revisions.add(change.revision());
@@ -127,7 +127,7 @@ public class FetchedChangesTest {
 
     @Test
     void keepsInMemoryWhatTheDiskHasNoRoomForAndSaysThatItIsFull() throws IOException {
-        Overflow bytes = new Overflow(new Overflow.Limits(2, directory, 4, 0));
+        UploadSpillBuffer bytes = new UploadSpillBuffer(new UploadSpillBuffer.Limits(2, directory, 4, 0));
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
 
         bytes.write(new byte[] {1, 2, 3});

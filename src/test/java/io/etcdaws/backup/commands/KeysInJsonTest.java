@@ -3,10 +3,10 @@ package io.etcdaws.backup.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.undo.Escapes;
-import io.etcdaws.backup.rules.undo.HistoryEntry;
-import io.etcdaws.backup.rules.undo.Key;
-import io.etcdaws.backup.undo.Difference;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
+import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.undo.KeyDifference;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 
 /** People see UTF-8, and programs get the released encoding. */
 final class KeysInJsonTest {
-    private static final Key KEY = Key.parse("/Käse\\x00");
+    private static final EtcdKey KEY = EtcdKey.parse("/Käse\\x00");
     private static final Optional<String> VALUE =
-            Optional.of(Escapes.ofValue("5 €\\".getBytes(StandardCharsets.UTF_8)));
+            Optional.of(TerminalEscaper.ofValue("5 €\\".getBytes(StandardCharsets.UTF_8)));
 
     @Test
     void historyEscapesEachByteBeyondAscii() {
         JsonObject json = HistoryReport.json(
-                HistoryEntry.ofWrite(2, Optional.empty(), KEY, new HistoryEntry.Value(true, 6, false, VALUE)));
+                KeyHistoryEntry.ofWrite(2, Optional.empty(), KEY, new KeyHistoryEntry.Value(true, 6, false, VALUE)));
         assertEscaped(json, "value");
     }
 
     @Test
     void undoDoesTheSame() {
-        JsonObject json = UndoReport.group(1, Stream.of(new Difference.Listed(KEY, VALUE, VALUE)))
+        JsonObject json = UndoReport.group(1, Stream.of(new KeyDifference.Listed(KEY, VALUE, VALUE)))
                 .getAsJsonArray("keys")
                 .get(0)
                 .getAsJsonObject();

@@ -3,10 +3,10 @@ package io.etcdaws.backup.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -60,7 +60,7 @@ class ReleasedBackupTest {
 
     @Test
     void readsTheSnapshotWithItsMemberAndItsDrill() throws IOException {
-        Snapshots snapshots = in("snapshots");
+        SnapshotRepository snapshots = in("snapshots");
         Snapshot snapshot = snapshots.find(id).orElseThrow();
 
         assertEquals(Optional.of(savedBy), snapshot.provenance().member());
@@ -72,17 +72,17 @@ class ReleasedBackupTest {
 
     @Test
     void readsTheMarksAndTheGap() throws IOException {
-        ChangeFiles changes = in("marked").changesOf(id.cluster());
+        ChangeFileDirectory changes = in("marked").changesOf(id.cluster());
         Instant at = Instant.parse("2026-12-27T15:52:00Z");
 
         assertEquals(List.of(id), in("snapshots").unmarked().toList());
         assertEquals(List.of(id), in("marked").list());
         assertEquals(List.of(), in("marked").unmarked().toList());
-        assertEquals(List.of(new ChangeFile(4, 5, at, 0, false)), changes.suspectBetween(1, 9));
-        assertEquals("etcd has compacted them", changes.reasonOf(new ChangeFile(6, 9, at, 0, true)));
+        assertEquals(List.of(new ChangeFileName(4, 5, at, 0, false)), changes.suspectBetween(1, 9));
+        assertEquals("etcd has compacted them", changes.reasonOf(new ChangeFileName(6, 9, at, 0, true)));
     }
 
-    private Snapshots in(String directory) {
-        return Snapshots.of(new DirectoryStore(stored.resolve(directory)), "etcd-1");
+    private SnapshotRepository in(String directory) {
+        return SnapshotRepository.of(new DirectoryStore(stored.resolve(directory)), "etcd-1");
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -40,7 +40,7 @@ class ProvenTimesTest {
             for (Instant time : truth.keySet()) {
                 try {
                     assertProven(time);
-                } catch (RevisionFinder.Unproven e) {
+                } catch (RevisionAtTimeFinder.Unproven e) {
                     assertTrue(e.before() <= truth.getOrDefault(time, 0L), e::toString);
                 }
             }
@@ -65,9 +65,9 @@ class ProvenTimesTest {
         return truth.lastKey();
     }
 
-    private Moment prove(Instant time) throws IOException, RevisionFinder.Unproven {
+    private Moment prove(Instant time) throws IOException, RevisionAtTimeFinder.Unproven {
         Optional<Confirmed> serving = Optional.of(cluster.etcd.confirmed()).filter(it -> serves);
-        return new RevisionFinder(
+        return new RevisionAtTimeFinder(
                         cluster.snapshots,
                         cluster.snapshots.catalog().readable(),
                         cluster.clock.instant(),
@@ -76,19 +76,19 @@ class ProvenTimesTest {
                 .prove(time, Duration.ZERO, line -> {});
     }
 
-    private void assertProven(Instant... times) throws IOException, RevisionFinder.Unproven {
+    private void assertProven(Instant... times) throws IOException, RevisionAtTimeFinder.Unproven {
         for (Instant time : times) {
             assertEquals(truth.get(time), prove(time).revision().orElseThrow(), time::toString);
         }
     }
 
-    private void assertAllProven() throws IOException, RevisionFinder.Unproven {
+    private void assertAllProven() throws IOException, RevisionAtTimeFinder.Unproven {
         assertProven(truth.keySet().toArray(Instant[]::new));
     }
 
     private void assertRefused(Instant time, String pattern) {
         String why = String.valueOf(
-                assertThrows(RevisionFinder.Unproven.class, () -> prove(time)).getMessage());
+                assertThrows(RevisionAtTimeFinder.Unproven.class, () -> prove(time)).getMessage());
         assertTrue(why.matches(".*" + pattern + ".*"), why);
     }
 

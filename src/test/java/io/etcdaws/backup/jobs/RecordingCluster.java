@@ -3,13 +3,13 @@ package io.etcdaws.backup.jobs;
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.changes.Overflow;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Agreement;
@@ -39,11 +39,11 @@ final class RecordingCluster implements AutoCloseable {
     final FakeChangeSource etcd = new FakeChangeSource();
     final HandClock clock = new HandClock();
     final FaultyStore store;
-    final Snapshots snapshots;
-    final ChangeFiles files;
+    final SnapshotRepository snapshots;
+    final ChangeFileDirectory files;
     Duration interval = Duration.ofSeconds(5);
     Duration snapshotInterval = Duration.ofMinutes(30);
-    Overflow.Limits limits;
+    UploadSpillBuffer.Limits limits;
 
     private final Path directory;
     private final List<Program> running = new ArrayList<>();
@@ -75,14 +75,14 @@ final class RecordingCluster implements AutoCloseable {
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
             jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
             jobs.start(
-                    new JobRunner.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, () -> roundsWanted++, limits)));
+                    new JobRunner.Entry<>(RecordChangesJob.NAME, parts -> new RecordChangesJob(parts, () -> roundsWanted++, limits)));
             jobs.start("extra-snapshot");
         }
 
         private void step() {
             jobs.verdict(agreement);
             jobs.round(seen);
-            RecordJob.State after = jobs.state(RecordJob.State.class);
+            RecordChangesJob.State after = jobs.state(RecordChangesJob.State.class);
             state = after.recorder().orElse(state);
             nextStep = after.nextStep();
         }
@@ -102,9 +102,9 @@ final class RecordingCluster implements AutoCloseable {
         this.directory = directory;
         store = new FaultyStore(directory.resolve("store"));
         store.clock = clock::instant;
-        snapshots = Snapshots.of(store, observationOf("a").group().name());
+        snapshots = SnapshotRepository.of(store, observationOf("a").group().name());
         files = snapshots.changesOf(Samples.CLUSTER);
-        limits = new Overflow.Limits(16 * 1024 * 1024, directory, 0, 0);
+        limits = new UploadSpillBuffer.Limits(16 * 1024 * 1024, directory, 0, 0);
         snapshots.saveFrom(etcd::snapshot, clock.instant(), clock.instant());
         clock.forward(Duration.ofSeconds(1));
     }
@@ -144,8 +144,8 @@ final class RecordingCluster implements AutoCloseable {
         }
     }
 
-    List<ChangeFile> saved() throws IOException {
-        List<ChangeFile> all = new ArrayList<>();
+    List<ChangeFileName> saved() throws IOException {
+        List<ChangeFileName> all = new ArrayList<>();
         files.visitAfter(0, all::add);
         return all;
     }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.record.SnapshotRequests;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Agreement.Verdict;
@@ -58,14 +58,14 @@ class SnapshotJobsTest {
     private int streams;
     private final List<String> drilled = new ArrayList<>();
 
-    private Snapshots snapshots;
+    private SnapshotRepository snapshots;
     private JobBench jobs;
 
     @BeforeEach
     void start() {
         store = new FaultyStore(directory);
         store.clock = () -> now.plus(storeAhead);
-        snapshots = Snapshots.of(store, "etcd");
+        snapshots = SnapshotRepository.of(store, "etcd");
         jobs = new JobBench(new SystemMonotonicClock(
                 () -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond())));
         jobs.store = store;
@@ -194,7 +194,7 @@ class SnapshotJobsTest {
         }
         now = now.plusSeconds(5);
 
-        jobs.states.publish(new RecordJob.State(now, now, Optional.empty(), Optional.empty(), true));
+        jobs.states.publish(new RecordChangesJob.State(now, now, Optional.empty(), Optional.empty(), true));
         jobs.settle();
 
         assertEquals(1, snapshots.list().size());
@@ -246,7 +246,7 @@ class SnapshotJobsTest {
         }
         jobs.drill = (in, snapshot, seen) -> {
             if (snapshot.takenAt().equals(first)) {
-                throw new Drill.NotCompared("compacted", Fix.NONE);
+                throw new RestoreDrill.NotCompared("compacted", Fix.NONE);
             }
             return drill(in, snapshot, seen);
         };
@@ -310,7 +310,7 @@ class SnapshotJobsTest {
     }
 
     @Test
-    void aFailedDrillIsAConditionUntilANodeHasRestoredTheSnapshot() throws IOException, Drill.Skipped {
+    void aFailedDrillIsAConditionUntilANodeHasRestoredTheSnapshot() throws IOException, RestoreDrill.Skipped {
         canBeRestored = false;
         round();
 
@@ -328,7 +328,7 @@ class SnapshotJobsTest {
     @ValueSource(booleans = {true, false})
     void aSkippedDrillIsAConditionAtOnceOrIfItMayPassTheSecondTime(boolean mayPass) throws Exception {
         jobs.drill = (in, snapshot, seen) -> {
-            throw mayPass ? new Drill.NotCompared("compacted", Fix.NONE) : new Drill.Skipped("no room");
+            throw mayPass ? new RestoreDrill.NotCompared("compacted", Fix.NONE) : new RestoreDrill.Skipped("no room");
         };
         jobs.reload();
         round();
@@ -348,7 +348,7 @@ class SnapshotJobsTest {
         Snapshot saved = snapshots.find(snapshots.list().get(0)).orElseThrow();
         List<String> written = new ArrayList<>();
         store.create = written::add;
-        Drill cancelled = (in, snapshot, seen) -> {
+        RestoreDrill cancelled = (in, snapshot, seen) -> {
             Thread.currentThread().interrupt();
             throw new CancellationException();
         };
@@ -376,7 +376,7 @@ class SnapshotJobsTest {
         jobs.reload();
         round();
         assertEquals(List.of(), jobs.kinds());
-        assertEquals(1, Snapshots.of(jobs.store, "etcd").list().size());
+        assertEquals(1, SnapshotRepository.of(jobs.store, "etcd").list().size());
     }
 
     private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
@@ -487,11 +487,11 @@ class SnapshotJobsTest {
             }
         };
         jobs.awaitsWork = false;
-        jobs.states.publish(new RecordJob.State(
+        jobs.states.publish(new RecordChangesJob.State(
                 now,
                 now,
                 Optional.empty(),
-                Optional.of(new SnapshotRequests.Request(now, "of a gap", OptionalLong.empty(), true)),
+                Optional.of(new ExtraSnapshotRequester.Request(now, "of a gap", OptionalLong.empty(), true)),
                 false));
         jobs.settle();
         jobs.awaitsWork = true;
@@ -506,7 +506,7 @@ class SnapshotJobsTest {
         });
     }
 
-    private String drill(Snapshots in, Snapshot snapshot, Observation seen) throws IOException {
+    private String drill(SnapshotRepository in, Snapshot snapshot, Observation seen) throws IOException {
         drilled.add(snapshot.id().toString());
         if (!canBeRestored) {
             throw new IOException("etcd does not start");

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.namespace.CollectorState;
-import io.etcdaws.backup.rules.namespace.Namespace;
-import io.etcdaws.backup.rules.namespace.NamespacePlan;
-import io.etcdaws.backup.rules.namespace.Obstacle;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
+import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
+import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.backup.undo.FakeKeys;
-import io.etcdaws.backup.undo.Past;
-import io.etcdaws.backup.undo.Scratch;
+import io.etcdaws.backup.undo.KeysAtRevision;
+import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The objects are JSON here. {@code NamespaceIT} has the real formats and controllers. */
 class NamespaceUndoTest {
-    private static final Namespace SHOP = new Namespace("shop");
+    private static final NamespaceKeys SHOP = new NamespaceKeys("shop");
     private static final String OWN = "namespaces/shop";
     private static final String OWNED = "configmaps/shop/owned";
     private static final String LEASE = "leases/kube-system/apiserver";
@@ -44,10 +44,10 @@ class NamespaceUndoTest {
     private static final String NEW_OBJECT = "{\"metadata\":{\"uid\":\"new\"}}";
 
     private final FakeKeys etcd = new FakeKeys();
-    private final Scratch scratch;
+    private final UndoScratchSpace scratch;
 
     NamespaceUndoTest(@TempDir Path directory) throws IOException {
-        scratch = new Scratch(directory);
+        scratch = new UndoScratchSpace(directory);
         put(LEASE, "", "");
         put(OWN, "", "");
     }
@@ -86,7 +86,7 @@ class NamespaceUndoTest {
 
     private NamespaceDifference find(Optional<Long> revision) throws IOException, CommandFailed {
         return NamespaceDifference.find(
-                SHOP, revision, new Past.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
+                SHOP, revision, new KeysAtRevision.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
     }
 
     /** The garbage collector deletes the probes whose role begins like this. */
@@ -150,24 +150,24 @@ class NamespaceUndoTest {
         put("services/specs/other/thief", "", "'clusterIP':'fd00::1'");
         put("services/specs/other/plain", "", "'clusterIP':'None'");
 
-        NamespacePlan plan = find().plan();
+        NamespaceObjectSelection plan = find().plan();
 
         assertEquals(
                 Map.of(
                         "made",
-                        Obstacle.REPLACED_BY_CONTROLLER,
+                        ObjectSkipReason.REPLACED_BY_CONTROLLER,
                         "of-pod",
-                        Obstacle.OWNER_STAYS_AWAY,
+                        ObjectSkipReason.OWNER_STAYS_AWAY,
                         "orphan",
-                        Obstacle.OWNER_GONE,
+                        ObjectSkipReason.OWNER_GONE,
                         "leaving",
-                        Obstacle.WAS_TERMINATING,
+                        ObjectSkipReason.WAS_TERMINATING,
                         "widget",
-                        Obstacle.DEFINITION_GONE,
+                        ObjectSkipReason.DEFINITION_GONE,
                         "web",
-                        Obstacle.ADDRESS_TAKEN),
+                        ObjectSkipReason.ADDRESS_TAKEN),
                 plan.omissions().stream()
-                        .collect(Collectors.toMap(it -> it.key().name(), NamespacePlan.Omission::obstacle)));
+                        .collect(Collectors.toMap(it -> it.key().name(), NamespaceObjectSelection.Omission::obstacle)));
         assertTrue(plan.warnings().get(0).contains("its volume disk was deleted"));
         put("persistentvolumes/disk", "", "'claimRef':{'uid':'new'}");
         assertTrue(find().plan().warnings().get(0).contains("belongs to another claim"));
@@ -333,7 +333,7 @@ class NamespaceUndoTest {
             assertTrue(backlog.get() < 0 || !etcd.values().containsKey("/registry/" + OWNED));
         });
 
-        assertEquals(new NamespaceUndo.Result(new TreeMap<>(), CollectorState.CAUGHT_UP), result);
+        assertEquals(new NamespaceUndo.Result(new TreeMap<>(), GarbageCollectorState.CAUGHT_UP), result);
     }
 
     @Test
@@ -381,7 +381,7 @@ class NamespaceUndoTest {
         assertEquals(
                 Set.of("waiting for the garbage collector, which does not answer"),
                 progress.stream().map(it -> it.replaceFirst(" \\(.*", "")).collect(Collectors.toSet()));
-        assertEquals(new NamespaceUndo.Result(new TreeMap<>(), CollectorState.STOPPED), undoWhile(() -> {}));
+        assertEquals(new NamespaceUndo.Result(new TreeMap<>(), GarbageCollectorState.STOPPED), undoWhile(() -> {}));
     }
 
     @ParameterizedTest
@@ -409,7 +409,7 @@ class NamespaceUndoTest {
                 })
                 .apply();
 
-        assertEquals(List.of(CollectorState.NOT_ASKED_WARNING), difference.warningsOfPlan());
+        assertEquals(List.of(GarbageCollectorState.NOT_ASKED_WARNING), difference.warningsOfPlan());
         Instant firstWrite = Instant.now().plus(beforeWrites.stream().reduce(Duration.ZERO, Duration::plus));
         assertTrue(!beforeWrites.get(0).isZero() && firstWrite.isAfter(start.plusSeconds(28)), beforeWrites::toString);
     }
@@ -417,10 +417,10 @@ class NamespaceUndoTest {
     @Test
     void takesSilenceForAStopOnlyWithAnExpiredLease() throws Exception {
         deleteNamespaceWithAnOwnedObject();
-        assertEquals(CollectorState.SILENT, undoWhile(() -> {}).collector());
+        assertEquals(GarbageCollectorState.SILENT, undoWhile(() -> {}).collector());
 
         put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15");
-        assertEquals(CollectorState.STOPPED, undoWhile(() -> {}).collector());
+        assertEquals(GarbageCollectorState.STOPPED, undoWhile(() -> {}).collector());
         assertTrue(etcd.values().keySet().stream().noneMatch(it -> it.contains("etcd-aws")));
     }
 
@@ -429,7 +429,7 @@ class NamespaceUndoTest {
         deleteNamespaceWithAnOwnedObject();
         etcd.put("/registry/leases/kube-system/newer", "k8s:enc:kms:v2:...");
 
-        assertEquals(CollectorState.NOT_ASKED, undoWhile(() -> {}).collector());
+        assertEquals(GarbageCollectorState.NOT_ASKED, undoWhile(() -> {}).collector());
         assertTrue(etcd.changes.stream().noneMatch(it -> it.key().utf8String().contains("etcd-aws")));
     }
 

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.changes.ChangeListener;
-import io.etcdaws.backup.changes.ChangeReader;
-import io.etcdaws.backup.changes.Overflow;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.FileTimes;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.changes.ChangeFileListener;
+import io.etcdaws.backup.changes.ChangeFileReader;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.ChangeFileTimeBounds;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each revision has a new lease with its number, and etcd answers about it only when the test lets it. */
 class WatchReaderTest {
-    private static final int AT_ONCE = Leases.MOST_ASKED_AHEAD;
+    private static final int AT_ONCE = LeaseTtlRecorder.MOST_ASKED_AHEAD;
 
     private final FakeChangeSource etcd = new FakeChangeSource();
     private final Map<Long, CompletableFuture<OptionalLong>> asked = new ConcurrentHashMap<>();
@@ -147,11 +147,11 @@ class WatchReaderTest {
 
     private WatchReader start() throws IOException {
         HandClock clock = new HandClock();
-        Timekeeper times =
-                new Timekeeper(Snapshots.of(new MemoryStore(), "etcd"), new RevisionTimes(clock), clock, clock);
-        ClusterRecorder.Parts parts =
-                new ClusterRecorder.Parts(Duration.ofSeconds(5), clock, clock, Overflow.Limits.USUAL);
-        return WatchReader.start(etcd, Samples.CLUSTER, 1, 1, new Overlap(), times, parts);
+        ChangeTimestamper times =
+                new ChangeTimestamper(SnapshotRepository.of(new MemoryStore(), "etcd"), new RevisionFirstSeenTimes(clock), clock, clock);
+        ChangeRecorder.Parts parts =
+                new ChangeRecorder.Parts(Duration.ofSeconds(5), clock, clock, UploadSpillBuffer.Limits.USUAL);
+        return WatchReader.start(etcd, Samples.CLUSTER, 1, 1, new WatchOverlapCheck(), times, parts);
     }
 
     private void awaitRequests(int count) {
@@ -180,12 +180,12 @@ class WatchReaderTest {
     private static List<String> recorded(WatchReader reader, long last) throws IOException {
         Awaitility.await("revision " + last).until(() -> reader.received() == last);
         List<String> records = new ArrayList<>();
-        try (Batch batch = reader.take().orElseThrow()) {
-            ChangeFile file = batch.seal(Optional.empty(), FileTimes.UNPROVEN, 0, 0);
+        try (ChangeBatch batch = reader.take().orElseThrow()) {
+            ChangeFileName file = batch.seal(Optional.empty(), ChangeFileTimeBounds.UNPROVEN, 0, 0);
             ByteArrayOutputStream content = new ByteArrayOutputStream();
             batch.copyTo(content);
-            ChangeReader.read(
-                    new ByteArrayInputStream(content.toByteArray()), Samples.CLUSTER, file, new ChangeListener() {
+            ChangeFileReader.read(
+                    new ByteArrayInputStream(content.toByteArray()), Samples.CLUSTER, file, new ChangeFileListener() {
                         @Override
                         public void lease(long id, OptionalLong seconds) {
                             records.add(id + "=" + seconds.orElse(0));

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.BackupOwner;
+import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.recovery.LastSigns;
 import io.etcdaws.backup.rules.recovery.Seat;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.snapshot.StoredGroup;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.InstanceId;
@@ -57,9 +57,9 @@ class SignFilesTest {
         SignOfLife other = new SignOfLife(T0.plusSeconds(10), new ClusterId(0xe1), 900);
         files().write(sign(0, 5), List.of(VOTER));
         files().write(other, List.of(LEARNER));
-        BackupOwner owner =
-                new BackupOwner(Group.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
-        SignFiles own = new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
+        BackupOwnershipRules owner =
+                new BackupOwnershipRules(Group.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
+        SignFiles own = new SignFiles(new GroupBackupLocation(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
 
         assertEquals(new LastSigns(List.of(sign(0, 5)), List.of(VOTER)), own.read(T0.plusSeconds(20)));
         own.prune(sign(3000, 6));
@@ -130,7 +130,7 @@ class SignFilesTest {
     }
 
     private SignFiles files() {
-        return new SignFiles(new StoredGroup(new DirectoryStore(location), "etcd"), maxLoss);
+        return new SignFiles(new GroupBackupLocation(new DirectoryStore(location), "etcd"), maxLoss);
     }
 
     private Path file(String name) {

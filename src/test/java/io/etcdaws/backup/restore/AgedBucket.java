@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.changes.ChangeWriter;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.FileTimes;
+import io.etcdaws.backup.changes.ChangeFileWriter;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -156,7 +156,7 @@ final class AgedBucket implements AutoCloseable {
     private String nameOf(int file) {
         long revision = revisionOf(file);
         return file < changeFiles
-                ? "@changes/etcd/c1/" + new ChangeFile(revision, revision, timeOf(revision), 0, false)
+                ? "@changes/etcd/c1/" + new ChangeFileName(revision, revision, timeOf(revision), 0, false)
                 : "etcd/" + new SnapshotId(Samples.CLUSTER, timeOf(revision)) + (isData(file) ? ".db.gz" : ".json");
     }
 
@@ -341,11 +341,11 @@ final class AgedBucket implements AutoCloseable {
         long revision = revisionOf(file);
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         if (file < changeFiles) {
-            try (ChangeWriter writer = new ChangeWriter(content, Samples.CLUSTER)) {
+            try (ChangeFileWriter writer = new ChangeFileWriter(content, Samples.CLUSTER)) {
                 writer.beginRevision(revision, timeOf(revision));
                 writer.change(keysAt(revision).history().get(0));
-                writer.times(new FileTimes(
-                        revision, Duration.ZERO, List.of(new FileTimes.Watched(revision, revision)), List.of()));
+                writer.times(new ChangeFileTimeBounds(
+                        revision, Duration.ZERO, List.of(new ChangeFileTimeBounds.Watched(revision, revision)), List.of()));
                 writer.end(0);
             }
             return content.toByteArray();

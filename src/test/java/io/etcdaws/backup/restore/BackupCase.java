@@ -1,13 +1,13 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.changes.ChangeWriter;
-import io.etcdaws.backup.changes.RecordedHash;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.Provenance;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.changes.ChangeFileWriter;
+import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
@@ -101,7 +101,7 @@ enum BackupCase {
     private void damage(Path store) throws IOException {
         Path data = store.resolve("etcd/" + idOf(20) + ".db.gz");
         Path description = store.resolve("etcd/" + idOf(20) + ".json");
-        ChangeFiles changes = changesOf(store, Samples.CLUSTER);
+        ChangeFileDirectory changes = changesOf(store, Samples.CLUSTER);
         switch (this) {
             case NEWEST_IS_DAMAGED -> Files.writeString(data, "");
             case NEWEST_IS_DAMAGED_AFTER_A_GAP -> {
@@ -138,7 +138,7 @@ enum BackupCase {
         }
     }
 
-    private static void gap(ChangeFiles changes, long first) throws IOException {
+    private static void gap(ChangeFileDirectory changes, long first) throws IOException {
         changes.delete(List.of(fileFrom(Samples.CLUSTER, first, false)), any -> {});
         changes.writeGap(fileFrom(Samples.CLUSTER, first, true), "etcd had compacted them");
     }
@@ -160,7 +160,7 @@ enum BackupCase {
                                 it.name(), it.peerUrls().get(0).text()))
                         .toList(),
                 beforeRestore,
-                Provenance.UNKNOWN,
+                SnapshotProvenance.UNKNOWN,
                 List.of(),
                 OptionalLong.empty(),
                 OptionalLong.empty());
@@ -171,15 +171,15 @@ enum BackupCase {
         }
     }
 
-    private static ChangeFile fileFrom(ClusterId cluster, long first, boolean gap) {
-        return new ChangeFile(first, first + 4, timeOf(cluster, first + 4), 0, gap);
+    private static ChangeFileName fileFrom(ClusterId cluster, long first, boolean gap) {
+        return new ChangeFileName(first, first + 4, timeOf(cluster, first + 4), 0, gap);
     }
 
     private void changes(Path store, ClusterId cluster, long first) throws IOException {
-        ChangeFile file = fileFrom(cluster, first, false);
+        ChangeFileName file = fileFrom(cluster, first, false);
         Keys keys = keysAt(file.last());
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        try (ChangeWriter writer = new ChangeWriter(content, cluster)) {
+        try (ChangeFileWriter writer = new ChangeFileWriter(content, cluster)) {
             for (KeyChange change : keys.history()) {
                 if (change.revision() >= first) {
                     writer.beginRevision(change.revision(), timeOf(cluster, change.revision()));
@@ -187,14 +187,14 @@ enum BackupCase {
                 }
             }
             KeysHash hash = keys.hash(file.last(), this == HASHES_DIFFER ? 1 : 0);
-            writer.hash(new RecordedHash(file.last(), hash.compacted(), hash.hash()));
+            writer.hash(new RecordedKeyHash(file.last(), hash.compacted(), hash.hash()));
             writer.end(0);
         }
         changesOf(store, cluster).write(file, content::writeTo);
     }
 
-    private static ChangeFiles changesOf(Path store, ClusterId cluster) {
-        return Snapshots.of(new DirectoryStore(store), "etcd").changesOf(cluster);
+    private static ChangeFileDirectory changesOf(Path store, ClusterId cluster) {
+        return SnapshotRepository.of(new DirectoryStore(store), "etcd").changesOf(cluster);
     }
 
     private static SnapshotStore down() {

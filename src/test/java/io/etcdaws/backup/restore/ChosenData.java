@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.changes.ChangeListener;
+import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.platform.CommandFailed;
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What a restore from a directory's URL chooses with {@code --yes}. The keys are read without etcd, so a test can afford thousands of choices. */
-public record ChosenData(DataVersion version, Map<String, String> keys, List<String> warnings) {
+public record ChosenData(DataStateVersion version, Map<String, String> keys, List<String> warnings) {
     public static ChosenData of(RestoreCall command, Path scratch) throws CommandFailed, IOException {
         try (Workspace workspace = new Workspace(scratch)) {
             Chooser chooser = new Search(
@@ -35,7 +35,7 @@ public record ChosenData(DataVersion version, Map<String, String> keys, List<Str
             }
             if (source.changes().isPresent()) {
                 FetchedChanges changes = source.changes().get();
-                changes.read(changes.after(), new ChangeListener() {
+                changes.read(changes.after(), new ChangeFileListener() {
                     @Override
                     public void changed(KeyChange change) {
                         apply(change, keys);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.DataDirectory;
@@ -80,7 +80,7 @@ class DifferingDataTest {
         assertEquals(
                 Agreement.Verdict.DIFFERS,
                 Agreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
-        assertTrue(Provenance.of(node.observe(), Agreement.UNKNOWN).suspect());
+        assertTrue(SnapshotProvenance.of(node.observe(), Agreement.UNKNOWN).suspect());
 
         node.data.keepVerdict(verdict(Agreement.Verdict.AGREES));
         node.restore(LATEST, "");

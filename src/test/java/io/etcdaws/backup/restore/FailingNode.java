@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.recovery.RestoreAccess;
 import io.etcdaws.backup.replay.Replay;
@@ -215,7 +215,7 @@ final class FailingNode extends NodeWithKeys implements RestoreAccess {
     static Replay replayWith(EtcdTool tool) {
         return new Replay(tool, (directory, lastEntry, expected, hash) -> {
             OutsideCalls.make("etcd replay");
-            return ToolsModel.applyLog(directory, hash.map(RecordedHash::revision));
+            return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
         });
     }
 

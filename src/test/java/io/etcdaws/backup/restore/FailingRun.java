@@ -1,19 +1,19 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.drill.LocalDrill;
-import io.etcdaws.backup.jobs.BackupParts;
-import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.drill.LocalRestoreDrill;
+import io.etcdaws.backup.jobs.BackupJobDependencies;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.RecoveryJob;
 import io.etcdaws.backup.rules.recovery.Countdown;
 import io.etcdaws.backup.rules.recovery.Terminations;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.DifferenceMark;
-import io.etcdaws.backup.snapshot.Drill;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DataDirectory;
@@ -115,7 +115,7 @@ final class FailingRun implements AutoCloseable {
         this.location = directory.resolve("store");
         this.situation = situation;
         this.client = new HttpEtcdClient(system, SETTINGS.etcd(), new CredentialFiles(SETTINGS.etcd()).load());
-        Snapshots files = Snapshots.of(situation.backup.create(location), "etcd");
+        SnapshotRepository files = SnapshotRepository.of(situation.backup.create(location), "etcd");
         this.bucket = situation == Situation.NEWEST_CHANGES_ARE_DELETED
                 ? Optional.of(new VersionedBucket(location, system))
                 : Optional.empty();
@@ -124,13 +124,13 @@ final class FailingRun implements AutoCloseable {
             case HASHES_BEFORE_THE_SNAPSHOT_DIFFER -> deleteChangesAfter(20, files);
             case SNAPSHOT_IS_SUSPECT, DESCRIPTION_IS_DAMAGED -> deleteChangesAfter(15, files);
             case DATA_OF_PEER_DIFFERS ->
-                new DifferenceMark(files.group(), new DataDirectory.Identity(Samples.B.id(), Samples.CLUSTER)).write();
+                new DataDifferenceMarkerFile(files.group(), new DataDirectory.Identity(Samples.B.id(), Samples.CLUSTER)).write();
             default -> {}
         }
     }
 
-    private static void deleteChangesAfter(long revision, Snapshots files) throws IOException {
-        ChangeFiles changes = files.changesOf(Samples.CLUSTER);
+    private static void deleteChangesAfter(long revision, SnapshotRepository files) throws IOException {
+        ChangeFileDirectory changes = files.changesOf(Samples.CLUSTER);
         changes.visitAfter(revision, file -> {
             changes.delete(List.of(file), any -> {});
             return true;
@@ -156,7 +156,7 @@ final class FailingRun implements AutoCloseable {
         try {
             succeeded = calls.during(disk, () -> new FakeClock().run(() -> run(command, node)));
             said = node.said;
-        } catch (CommandFailed | IOException | Drill.Skipped e) {
+        } catch (CommandFailed | IOException | RestoreDrill.Skipped e) {
             said = node.said + e.getMessage();
         } catch (FakePorts.Killed e) {
             said = node.said;
@@ -168,8 +168,8 @@ final class FailingRun implements AutoCloseable {
         return succeeded || node.hasRestoredData() ? node.revisionInPlace() : REFUSED;
     }
 
-    Snapshots snapshots() {
-        return Snapshots.of(new DirectoryStore(location), "etcd");
+    SnapshotRepository snapshots() {
+        return SnapshotRepository.of(new DirectoryStore(location), "etcd");
     }
 
     FailingNode newNode() throws IOException {
@@ -271,9 +271,9 @@ final class FailingRun implements AutoCloseable {
                 return moment;
             }
         };
-        BackupStore store = new BackupStore(seen -> node.store);
-        BackupParts parts = JobBench.answering(
-                BackupParts.class,
+        LazySnapshotStore store = new LazySnapshotStore(seen -> node.store);
+        BackupJobDependencies parts = JobBench.answering(
+                BackupJobDependencies.class,
                 Map.of("settings", () -> SETTINGS, "clock", () -> clock, "wallClock", () -> NOW, "store", () -> store));
         RecoveryJob job = new RecoveryJob(parts, () -> node, (seen, intervention, outcome) -> {}, () -> {});
         Instant end = NOW.minusSeconds(30);
@@ -294,7 +294,7 @@ final class FailingRun implements AutoCloseable {
     }
 
     /** The steps of the command, on a node of a cluster that serves. */
-    private void verify(FailingNode node) throws IOException, Drill.Skipped {
+    private void verify(FailingNode node) throws IOException, RestoreDrill.Skipped {
         List<Integer> nodes = situation == Situation.CLUSTER_HAS_OTHER_KEYS ? List.of(1, 5, 6) : List.of(1, 2, 3);
         Member[] members = nodes.stream().map(Samples::member).toArray(Member[]::new);
         Map<Address, PeerState> peers =
@@ -305,12 +305,12 @@ final class FailingRun implements AutoCloseable {
                 Samples.group(nodes.stream().map(Samples::instance).toArray(Instance[]::new)),
                 DataDirectory.of(Samples.A.id(), Samples.CLUSTER),
                 peers);
-        Snapshots snapshots = Snapshots.of(node.store, "etcd");
-        SnapshotId id = new BackupInventory(new Backup(snapshots))
+        SnapshotRepository snapshots = SnapshotRepository.of(node.store, "etcd");
+        SnapshotId id = new BackupInventoryBuilder(new BackupReader(snapshots))
                 .toVerify(Optional.of(seen))
                 .orElseThrow(() -> new IOException("there is no snapshot yet"));
         node.say(snapshots.drill(
-                snapshots.find(id).orElseThrow(), new LocalDrill(client, Samples::endpoint, node.directory), seen));
+                snapshots.find(id).orElseThrow(), new LocalRestoreDrill(client, Samples::endpoint, node.directory), seen));
     }
 
     @Override

@@ -5,10 +5,10 @@ import static io.etcdaws.Samples.SELF;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.Confirmation;
+import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.snapshot.Confirmer;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -73,7 +73,7 @@ class FakePorts
     private Duration passed = Duration.ZERO;
     String said = "";
     String tag = "c1";
-    Optional<Snapshots> snapshots = Optional.empty();
+    Optional<SnapshotRepository> snapshots = Optional.empty();
 
     /** The restore is interrupted once, at this call counted from now. */
     int callsLeft = Integer.MAX_VALUE;
@@ -197,8 +197,8 @@ class FakePorts
     }
 
     @Override
-    public Confirmer confirmer(Observation observation) {
-        return any -> Confirmation.ALONE;
+    public SnapshotConfirmer confirmer(Observation observation) {
+        return any -> SnapshotConfirmation.ALONE;
     }
 
     @Override
@@ -275,7 +275,7 @@ class FakePorts
     }
 
     @Override
-    public Optional<Snapshots> snapshots(Observation observation) {
+    public Optional<SnapshotRepository> snapshots(Observation observation) {
         return snapshots;
     }
 

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -142,8 +142,8 @@ enum GroupCase {
             }
 
             @Override
-            public Optional<Snapshots> snapshots(Observation observation) {
-                return own.map(it -> Snapshots.of(it, "etcd"));
+            public Optional<SnapshotRepository> snapshots(Observation observation) {
+                return own.map(it -> SnapshotRepository.of(it, "etcd"));
             }
 
             @Override
@@ -151,7 +151,7 @@ enum GroupCase {
                 return new Replay(
                         tool,
                         (directory, lastEntry, expected, hash) ->
-                                ToolsModel.applyLog(directory, hash.map(RecordedHash::revision)));
+                                ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision)));
             }
 
             @Override

@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.etcdaws.backup.restore.AgedBucket.Fault;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.BackupLoss;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.snapshot.LossSearch;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.LostFileSearch;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.CheckResult;
@@ -180,7 +180,7 @@ class LostFilesTest {
 
     private CheckResult<BackupLoss> search(AgedBucket bucket) {
         SnapshotStore store = storeOf(bucket);
-        return new LossSearch(any -> store, Optional.empty(), Optional.of(Snapshots.of(store, "etcd")))
+        return new LostFileSearch(any -> store, Optional.empty(), Optional.of(SnapshotRepository.of(store, "etcd")))
                 .runPatiently(line -> said += line)
                 .orElseThrow();
     }
@@ -285,8 +285,8 @@ class LostFilesTest {
 
         BackupLoss loss = lossIn(bucket);
 
-        assertEquals(Optional.of(bucket.last), loss.before().reach().map(DataVersion::revision));
-        assertEquals(Optional.of(bucket.last - 120), loss.left().map(DataVersion::revision));
+        assertEquals(Optional.of(bucket.last), loss.before().reach().map(DataStateVersion::revision));
+        assertEquals(Optional.of(bucket.last - 120), loss.left().map(DataStateVersion::revision));
     }
 
     @Test

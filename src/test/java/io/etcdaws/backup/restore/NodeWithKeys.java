@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -49,7 +49,7 @@ class NodeWithKeys extends FakePorts {
         directory = disk.resolve("data");
         log = hasSeparateLog ? Optional.of(disk.resolve("log")) : Optional.empty();
         data = new EtcdData(directory, EtcdData.Origin.SETTING, log);
-        snapshots = Optional.of(Snapshots.of(store, "etcd"));
+        snapshots = Optional.of(SnapshotRepository.of(store, "etcd"));
     }
 
     /** With revision 35. */
@@ -103,7 +103,7 @@ class NodeWithKeys extends FakePorts {
     }
 
     @Override
-    public Optional<Snapshots> snapshotsForSaving(Observation seen) {
+    public Optional<SnapshotRepository> snapshotsForSaving(Observation seen) {
         return Optional.empty();
     }
 

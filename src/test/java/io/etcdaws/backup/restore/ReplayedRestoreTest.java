@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
@@ -25,7 +25,7 @@ class ReplayedRestoreTest extends RestoreFixture {
     void aSnapshotWithChanges() throws IOException {
         store("etcd", "c1/2026-01-01T000000Z", 387);
         byte[] content = FetchedChangesTest.content(388, 390);
-        changes().write(new ChangeFile(388, 390, Samples.T0.plusSeconds(390), 0, false), file -> file.write(content));
+        changes().write(new ChangeFileName(388, 390, Samples.T0.plusSeconds(390), 0, false), file -> file.write(content));
         fake.hashAfterReplay = OptionalLong.of(RECORDED_HASH);
     }
 
@@ -60,7 +60,7 @@ class ReplayedRestoreTest extends RestoreFixture {
 
     @Test
     void theLastRevisionBeforeSuspectOnesIsAdvisedWithItsCluster() throws IOException {
-        changes().markSuspect(new ChangeFile(390, 390, Samples.T0.plusSeconds(390), 0, false));
+        changes().markSuspect(new ChangeFileName(390, 390, Samples.T0.plusSeconds(390), 0, false));
         acceptsLoss = false;
         until = Moment.atRevision(390);
 
@@ -68,7 +68,7 @@ class ReplayedRestoreTest extends RestoreFixture {
                 Moment.atRevision(389, Samples.CLUSTER), Advised.by(refusal()).until());
     }
 
-    private ChangeFiles changes() {
+    private ChangeFileDirectory changes() {
         return fake.snapshots.orElseThrow().changesOf(Samples.CLUSTER);
     }
 

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.snapshot.Pruning;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.BackupPruning;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -49,7 +49,7 @@ class RequestCountsTest {
     Path directory = Path.of("unset");
 
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final List<Pruning.Changes> deleted = new ArrayList<>();
+    private final List<BackupPruning.Changes> deleted = new ArrayList<>();
     private final CommandLines lines = new CommandLines();
 
     @BeforeAll
@@ -166,20 +166,20 @@ class RequestCountsTest {
     @Test
     void theShortcutFindsTheFirstChangesThatWereNotPruned() throws IOException {
         SnapshotStore store = storeOf(bucket(Duration.ofDays(2), Duration.ofSeconds(30), 20));
-        Optional<ChangeFile> first =
-                Snapshots.of(store, "etcd").changesOf(Samples.CLUSTER).first();
+        Optional<ChangeFileName> first =
+                SnapshotRepository.of(store, "etcd").changesOf(Samples.CLUSTER).first();
 
         assertTrue(first.isPresent());
         assertEquals(
                 first,
-                Snapshots.of(store.versions().orElseThrow().asOf(END), "etcd")
+                SnapshotRepository.of(store.versions().orElseThrow().asOf(END), "etcd")
                         .changesOf(Samples.CLUSTER)
                         .first());
     }
 
     /** The retention shrinks from a day to an hour. */
     private void prune(AgedBucket bucket) throws IOException {
-        new Pruning(Snapshots.of(storeOf(bucket), "etcd"), Duration.ofHours(1), END).delete(id -> {}, deleted::add);
+        new BackupPruning(SnapshotRepository.of(storeOf(bucket), "etcd"), Duration.ofHours(1), END).delete(id -> {}, deleted::add);
     }
 
     private void assertOldestFirst(AgedBucket bucket, int files) {

@@ -8,7 +8,7 @@ import io.etcdaws.backup.restore.Restore.Target;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -125,7 +125,7 @@ abstract class RestoreFixture {
     /** Stores a copy of a released snapshot with this name and revision. */
     SnapshotId store(String group, String name, long revision) throws IOException {
         Path store = directory.resolve("store");
-        fake.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
+        fake.snapshots = Optional.of(SnapshotRepository.of(new DirectoryStore(store), "etcd"));
         SnapshotId id = SnapshotId.parse(name).orElseThrow();
         JsonObject released = JsonParser.parseString(Files.readString(Path.of(RELEASED + ".json")))
                 .getAsJsonObject();

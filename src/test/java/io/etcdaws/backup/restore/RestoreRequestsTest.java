@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.backup.changes.ChangeWriter;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.changes.ChangeFileWriter;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -77,7 +77,7 @@ class RestoreRequestsTest {
         System.setProperty("aws.secretAccessKey", "test");
         for (int revision = 1; revision <= FILES + 5; revision++) {
             Instant at = START.plusSeconds(revision);
-            BUCKET.changes(CLUSTER, new ChangeFile(revision, revision, at, 0, false));
+            BUCKET.changes(CLUSTER, new ChangeFileName(revision, revision, at, 0, false));
             if (revision % BETWEEN_SNAPSHOTS == 0) {
                 BUCKET.snapshot(CLUSTER, at, at, revision);
             }
@@ -130,13 +130,13 @@ class RestoreRequestsTest {
     }
 
     private InputStream open(String name) throws IOException {
-        Optional<ChangeFile> file = ChangeFile.parse(name.substring(name.lastIndexOf('/') + 1));
+        Optional<ChangeFileName> file = ChangeFileName.parse(name.substring(name.lastIndexOf('/') + 1));
         if (file.isEmpty()) {
             return BUCKET.open(name);
         }
         read.add(file.get().last());
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        try (ChangeWriter writer = new ChangeWriter(content, CLUSTER)) {
+        try (ChangeFileWriter writer = new ChangeFileWriter(content, CLUSTER)) {
             writer.beginRevision(file.get().last(), file.get().at());
             writer.change(
                     new KeyChange(file.get().last(), ByteString.fromString("k"), ByteString.fromString("v"), 1, 0));
@@ -171,12 +171,12 @@ class RestoreRequestsTest {
                         URI.create("s3://bucket"),
                         "us-east-1",
                         Optional.of(server.url()))) {
-            fake.snapshots = Optional.of(Snapshots.of(withFiles(s3), "etcd"));
+            fake.snapshots = Optional.of(SnapshotRepository.of(withFiles(s3), "etcd"));
             NodeData nodes =
                     new NodeData(fake.ports(), new EtcdTool(Path.of("unused")), data, workspace, fake.observe());
             Chooser chooser = new Search(fake.ports(), workspace, Restore.Request.unattended(call, Duration.ZERO))
                     .inGroup(nodes, Terms.unattended(call));
-            DataVersion chosen = chooser.choose().candidate().version();
+            DataStateVersion chosen = chooser.choose().candidate().version();
             assertEquals(
                     until.isLatest(),
                     chooser.backup()
@@ -213,8 +213,8 @@ class RestoreRequestsTest {
 
     @Test
     void aLaterClusterWithoutSnapshotsIsFoundAmongThatManyFiles() throws Exception {
-        ChangeFile later =
-                BUCKET.changes(new ClusterId(0xc2), new ChangeFile(9, 9, START.plusSeconds(2 * FILES), 0, false));
+        ChangeFileName later =
+                BUCKET.changes(new ClusterId(0xc2), new ChangeFileName(9, 9, START.plusSeconds(2 * FILES), 0, false));
         try {
             assertEquals(
                     List.of(9L),

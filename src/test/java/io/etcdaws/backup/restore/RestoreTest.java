@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Quota;
@@ -89,7 +89,7 @@ class RestoreTest extends RestoreFixture {
     @Test
     void latestNamesALaterClusterOfWhichOnlyChangesAreLeft() throws Exception {
         SnapshotId earlier = store("etcd", "c1/2026-01-02T000000Z", 9);
-        ChangeFile later = new ChangeFile(20, 30, earlier.at().plusSeconds(60), 0, false);
+        ChangeFileName later = new ChangeFileName(20, 30, earlier.at().plusSeconds(60), 0, false);
         fake.snapshots.orElseThrow().changesOf(new ClusterId(0xc2)).write(later, file -> file.write(1));
         fake.tag = "forming c2 replaces c1";
 
@@ -167,7 +167,7 @@ class RestoreTest extends RestoreFixture {
         fake.snapshots
                 .orElseThrow()
                 .changesOf(before.cluster())
-                .write(new ChangeFile(15, 16, before.at().plusSeconds(7200), 0, false), file -> file.write(changes));
+                .write(new ChangeFileName(15, 16, before.at().plusSeconds(7200), 0, false), file -> file.write(changes));
         assertRefused("cannot prove which revision", "latest");
     }
 
@@ -177,7 +177,7 @@ class RestoreTest extends RestoreFixture {
         fake.snapshots
                 .orElseThrow()
                 .changesOf(new ClusterId(0xc2))
-                .write(new ChangeFile(20, 30, before.at().plusSeconds(7200), 0, false), file -> file.write(1));
+                .write(new ChangeFileName(20, 30, before.at().plusSeconds(7200), 0, false), file -> file.write(1));
         until = Moment.at(before.at().plusSeconds(3600));
 
         assertRefused("cannot prove which revision", "latest");
@@ -190,7 +190,7 @@ class RestoreTest extends RestoreFixture {
         fake.snapshots
                 .orElseThrow()
                 .changesOf(new ClusterId(0xc2))
-                .write(new ChangeFile(20, 30, before.at().minusSeconds(60), 0, false), file -> file.write(1));
+                .write(new ChangeFileName(20, 30, before.at().minusSeconds(60), 0, false), file -> file.write(1));
         until = Moment.at(before.at().plusSeconds(3600));
 
         assertRefused("cannot prove which revision", "latest");
@@ -408,7 +408,7 @@ class RestoreTest extends RestoreFixture {
         fake.snapshots
                 .orElseThrow()
                 .changesOf(cluster)
-                .write(new ChangeFile(9, 12, at, 0, false), file -> file.write(changes));
+                .write(new ChangeFileName(9, 12, at, 0, false), file -> file.write(changes));
     }
 
     @Test
@@ -570,7 +570,7 @@ class RestoreTest extends RestoreFixture {
                 throw new ClosedChannelException();
             }
         };
-        fake.snapshots = Optional.of(Snapshots.of(store, "etcd"));
+        fake.snapshots = Optional.of(SnapshotRepository.of(store, "etcd"));
 
         String why = failure(ExitCode.PEERS_FILE, id.toString(), true);
 

@@ -3,9 +3,9 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
@@ -23,7 +23,7 @@ class SnapshotToVerifyTest {
     Path store = Path.of("unset");
 
     private Optional<SnapshotId> toVerify() throws IOException {
-        return new BackupInventory(new Backup(Snapshots.of(new DirectoryStore(store), "etcd")))
+        return new BackupInventoryBuilder(new BackupReader(SnapshotRepository.of(new DirectoryStore(store), "etcd")))
                 .toVerify(Optional.empty());
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordingHealthTest {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    private static final Restorable.Span SPAN = new Restorable.Span(Samples.T0, Samples.T0.plusSeconds(60), 1, 50);
+    private static final RestorableRanges.Span SPAN = new RestorableRanges.Span(Samples.T0, Samples.T0.plusSeconds(60), 1, 50);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -45,7 +45,7 @@ class RecordingHealthTest {
     @Test
     void aGapNeedsAttentionUntilASnapshotEndsItAndIsShownAfterThat() {
         RecordingHealth open = new RecordingHealth(
-                INTERVAL, Optional.empty(), Optional.empty(), Optional.of(new Restorable(List.of(SPAN), true)));
+                INTERVAL, Optional.empty(), Optional.empty(), Optional.of(new RestorableRanges(List.of(SPAN), true)));
         RecordingHealth ended = Samples.recording(Duration.ZERO);
 
         assertEquals(Optional.of(Condition.Kind.RECORDING_GAP), open.condition().map(Condition::kind));
@@ -89,7 +89,7 @@ class RecordingHealthTest {
     void theBackupIsOnlyCurrentIfItHasTheRevisionThatAMemberHasJustTold(
             @Nullable Long told, @Nullable Long ofMember, @Nullable Long behind) {
         RecordingHealth health = new RecordingHealth(
-                        INTERVAL, seconds(told), Optional.empty(), Optional.of(new Restorable(List.of(SPAN), false)))
+                        INTERVAL, seconds(told), Optional.empty(), Optional.of(new RestorableRanges(List.of(SPAN), false)))
                 .comparedWith(
                         ofMember == null ? OptionalLong.empty() : OptionalLong.of(ofMember),
                         SPAN.to().plusSeconds(3600));

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.EarlierBackupSearch;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Intent;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -64,9 +64,9 @@ class SharedLocationTest {
         knownBy(evidence);
         SnapshotId own = save(MAIN, T0, 5);
         save(EVENTS, T0.plusSeconds(60), 900);
-        store().writeText("@changes/etcd/e1/" + new ChangeFile(901, 950, T0.plusSeconds(90), 0, false), "");
-        Snapshots main = of("main");
-        BackupInventory inventory = new BackupInventory(new Backup(main));
+        store().writeText("@changes/etcd/e1/" + new ChangeFileName(901, 950, T0.plusSeconds(90), 0, false), "");
+        SnapshotRepository main = of("main");
+        BackupInventoryBuilder inventory = new BackupInventoryBuilder(new BackupReader(main));
 
         assertEquals(Optional.empty(), inventory.orphaned(Optional.of(MAIN), Optional.empty(), T0.plusSeconds(100)));
         assertEquals(Optional.of(own.toString()), latest(main));
@@ -99,13 +99,13 @@ class SharedLocationTest {
         save(MAIN, T0.plus(Duration.ofDays(30)), 5);
         save(MAIN, now, 6);
 
-        assertEquals(2, unneeded(Snapshots.of(store(), "etcd"), now).size(), "without an owner");
+        assertEquals(2, unneeded(SnapshotRepository.of(store(), "etcd"), now).size(), "without an owner");
         assertEquals(List.of(), unneeded(of("main"), now));
         assertEquals(List.of(), unneeded(of("events"), now));
     }
 
     @Test
-    void aDrillOfOneNeitherCountsForTheOtherNorHidesItsFailure() throws IOException, Drill.Skipped {
+    void aDrillOfOneNeitherCountsForTheOtherNorHidesItsFailure() throws IOException, RestoreDrill.Skipped {
         store().writeText("etcd/" + save(EVENTS, T0, 9) + ".failed", "other keys");
         SnapshotId own = save(MAIN, T0.plusSeconds(60), 5);
 
@@ -159,7 +159,7 @@ class SharedLocationTest {
         DataDirectory data = DataDirectory.of(Samples.A.id(), MAIN);
         Observation seen = Samples.observation(T0, Samples.SELF, group("renamed"), data, Map.of());
 
-        assertEquals(List.of(saved), Snapshots.of(store(), seen).list());
+        assertEquals(List.of(saved), SnapshotRepository.of(store(), seen).list());
     }
 
     @Test
@@ -169,7 +169,7 @@ class SharedLocationTest {
         save(EVENTS, T0.plusSeconds(60), 8);
         Files.writeString(location.resolve("etcd/" + save(EVENTS, T0.plusSeconds(120), 9) + ".json"), "{");
 
-        Catalog catalog = of("main").catalog();
+        SnapshotCatalog catalog = of("main").catalog();
 
         assertEquals(List.of(own), catalog.readable().stream().map(Snapshot::id).toList());
         assertEquals(List.of(), catalog.unreadable());
@@ -190,13 +190,13 @@ class SharedLocationTest {
             }
         };
 
-        assertThrows(IOException.class, () -> new StoredGroup(store, "etcd").narrowedTo("main"));
+        assertThrows(IOException.class, () -> new GroupBackupLocation(store, "etcd").narrowedTo("main"));
     }
 
     @Test
     void aStoreThatDoesNotAnswerADrillLeavesNoNoteAgainstTheSnapshot() throws IOException {
         Snapshot snapshot = of("main").find(save(MAIN, T0, 5)).orElseThrow();
-        Drill failing = (all, drilled, seen) -> {
+        RestoreDrill failing = (all, drilled, seen) -> {
             throw throttled();
         };
 
@@ -209,7 +209,7 @@ class SharedLocationTest {
     @ValueSource(strings = {"file", "file/below"})
     void aFileInThePlaceOfTheLocationIsNoEmptyBackup(String path) throws IOException {
         Files.createFile(location.resolve("file"));
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(location.resolve(path)), "etcd");
+        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(location.resolve(path)), "etcd");
 
         IOException failure = assertThrows(IOException.class, snapshots::catalog);
 
@@ -218,7 +218,7 @@ class SharedLocationTest {
 
     @Test
     void aUrlMeansTheBackupWithTheConfiguredKeyOnlyIfThereAreSeveral() throws IOException, CommandFailed {
-        StoredGroup atUrl = new StoredGroup(store(), "etcd");
+        GroupBackupLocation atUrl = new GroupBackupLocation(store(), "etcd");
         SnapshotId first = save(MAIN, T0, 5);
         assertEquals(List.of(first), atUrl.narrowedTo("third").snapshots().list());
 
@@ -243,17 +243,17 @@ class SharedLocationTest {
         return Samples.observation(T0, Samples.SELF, group(key), DataDirectory.EMPTY, Map.of());
     }
 
-    private Snapshots of(String key) {
-        return Snapshots.of(store(), seen(key));
+    private SnapshotRepository of(String key) {
+        return SnapshotRepository.of(store(), seen(key));
     }
 
-    private BootstrapMark mark(String key) {
-        return new BootstrapMark(of(key).group());
+    private BootstrapMarkerFile mark(String key) {
+        return new BootstrapMarkerFile(of(key).group());
     }
 
     private SnapshotId save(ClusterId cluster, Instant at, long revision) throws IOException {
-        Snapshots into =
-                byEarlierVersion ? Snapshots.of(store(), "etcd") : of(cluster.equals(MAIN) ? "main" : "events");
+        SnapshotRepository into =
+                byEarlierVersion ? SnapshotRepository.of(store(), "etcd") : of(cluster.equals(MAIN) ? "main" : "events");
         MemberSnapshot member = new MemberSnapshot(
                 cluster,
                 Samples.A.id(),
@@ -264,13 +264,13 @@ class SharedLocationTest {
         return into.saveFrom(() -> member, at, at).orElseThrow().id();
     }
 
-    private static Optional<String> latest(Snapshots snapshots) throws IOException {
-        return Choice.of(Intent.plainLatest(), new BackupInventory(new Backup(snapshots)).snapshots(Optional.empty()))
+    private static Optional<String> latest(SnapshotRepository snapshots) throws IOException {
+        return Choice.of(Intent.plainLatest(), new BackupInventoryBuilder(new BackupReader(snapshots)).snapshots(Optional.empty()))
                 .best()
                 .map(it -> it.name());
     }
 
-    private static List<SnapshotId> unneeded(Snapshots snapshots, Instant now) throws IOException {
-        return new Pruning(snapshots, Duration.ofDays(1), now).unneededSnapshots();
+    private static List<SnapshotId> unneeded(SnapshotRepository snapshots, Instant now) throws IOException {
+        return new BackupPruning(snapshots, Duration.ofDays(1), now).unneededSnapshots();
     }
 }

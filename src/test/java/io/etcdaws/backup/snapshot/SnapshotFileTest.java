@@ -46,7 +46,7 @@ class SnapshotFileTest {
         try (InputStream data = new GZIPInputStream(Files.newInputStream(RELEASED))) {
             snapshot = data.readAllBytes();
         }
-        database = Arrays.copyOf(snapshot, snapshot.length - CheckedSnapshot.HASH_BYTES);
+        database = Arrays.copyOf(snapshot, snapshot.length - ChecksumVerifyingStream.HASH_BYTES);
     }
 
     @Test

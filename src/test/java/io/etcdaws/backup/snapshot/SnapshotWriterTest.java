@@ -23,12 +23,12 @@ class SnapshotWriterTest {
     private static final String DATA = "etcd/" + ID + ".db.gz";
 
     private final FaultyStore store;
-    private final Snapshots snapshots;
+    private final SnapshotRepository snapshots;
 
     SnapshotWriterTest(@TempDir Path directory) {
         store = new FaultyStore(directory);
         store.clock = () -> Samples.T0;
-        snapshots = Snapshots.of(store, "etcd");
+        snapshots = SnapshotRepository.of(store, "etcd");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -29,7 +29,7 @@ public final class MemoryStore implements SnapshotStore {
     }
 
     /** Adds an empty file of changes to the group {@code etcd}. */
-    public ChangeFile changes(ClusterId cluster, ChangeFile file) {
+    public ChangeFileName changes(ClusterId cluster, ChangeFileName file) {
         files.put("@changes/etcd/" + cluster + "/" + file, new byte[0]);
         return file;
     }

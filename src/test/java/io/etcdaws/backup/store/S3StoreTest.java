@@ -14,7 +14,7 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Defaults;
@@ -64,7 +64,7 @@ class S3StoreTest {
     private final ScriptedServer server = ScriptedServer.start().otherwise(this::answer);
 
     private final SnapshotStore store = open();
-    private final Snapshots snapshots = Snapshots.of(store, "group");
+    private final SnapshotRepository snapshots = SnapshotRepository.of(store, "group");
 
     /** What the next requests of an operation get in place of success. */
     private final Map<String, Queue<Function<Request, Answer>>> faults = new ConcurrentHashMap<>();
@@ -370,7 +370,7 @@ class S3StoreTest {
         Map<String, String> variables = Map.of(
                 "ETCD_AWS_SNAPSHOT_ENDPOINT", server.url().toString(), "ETCD_AWS_SNAPSHOT_ENCRYPTION", encryption);
         Settings settings = Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), variables);
-        return SnapshotStores.open(URI.create("s3://bucket/etcd"), settings, "us-west-2", KIT.system());
+        return SnapshotStoreFactory.open(URI.create("s3://bucket/etcd"), settings, "us-west-2", KIT.system());
     }
 
     /** Only the request that begins an object may have the headers, and the policy demands them there. */
@@ -584,7 +584,7 @@ class S3StoreTest {
                 "us-west-2",
                 Optional.of(server.url()))) {
             assertEquals(
-                    "s3://bucket/etcd/group/", Snapshots.of(parent, "group").toString());
+                    "s3://bucket/etcd/group/", SnapshotRepository.of(parent, "group").toString());
         }
     }
 

@@ -2,8 +2,8 @@ package io.etcdaws.backup.undo;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.backup.rules.undo.Prefix;
-import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.KeyPrefix;
+import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
@@ -31,8 +31,8 @@ public final class FakeKeys implements KeySpace {
     private final Map<ByteString, KeyChange> present = new HashMap<>();
     private long revision = 1;
 
-    static Selection prefix(String text) {
-        return new Selection(Optional.empty(), List.of(Prefix.parse(text)), List.of());
+    static KeySelection prefix(String text) {
+        return new KeySelection(Optional.empty(), List.of(KeyPrefix.parse(text)), List.of());
     }
 
     private void add(ByteString key, Optional<ByteString> value) {

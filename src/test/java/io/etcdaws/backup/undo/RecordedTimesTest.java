@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.changes.ChangeWriter;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.namespace.NamespaceDifference;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.namespace.Namespace;
-import io.etcdaws.backup.rules.undo.HistoryEntry;
-import io.etcdaws.backup.rules.undo.Key;
-import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
+import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -44,14 +44,14 @@ class RecordedTimesTest {
 
     private final FakeKeys etcd = new FakeKeys();
     private final Path store;
-    private final ClusterBackup backup;
-    private final Scratch scratch;
+    private final CurrentClusterBackup backup;
+    private final UndoScratchSpace scratch;
     private Duration perRevision = Duration.ofMinutes(1);
 
     RecordedTimesTest(@TempDir Path directory) throws IOException {
         store = directory.resolve("store");
-        backup = new ClusterBackup(new Backup(Snapshots.of(new DirectoryStore(store), "etcd")), CLUSTER);
-        scratch = new Scratch(directory);
+        backup = new CurrentClusterBackup(new BackupReader(SnapshotRepository.of(new DirectoryStore(store), "etcd")), CLUSTER);
+        scratch = new UndoScratchSpace(directory);
         IntStream.rangeClosed(2, 12).forEach(revision -> etcd.put("/a/" + revision, "secret"));
         describeSnapshot(CLUSTER, 2);
     }
@@ -74,9 +74,9 @@ class RecordedTimesTest {
     }
 
     private void save(long first, long last) throws IOException {
-        backup.changes().write(new ChangeFile(first, last, timeOf(last), 0, false), to -> {
+        backup.changes().write(new ChangeFileName(first, last, timeOf(last), 0, false), to -> {
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            try (ChangeWriter writer = new ChangeWriter(content, CLUSTER)) {
+            try (ChangeFileWriter writer = new ChangeFileWriter(content, CLUSTER)) {
                 etcd.readChanges(first, last, change -> {
                     writer.beginRevision(change.revision(), timeOf(change.revision()));
                     writer.change(change);
@@ -88,11 +88,11 @@ class RecordedTimesTest {
     }
 
     private void saveGap(long first, long last) throws IOException {
-        backup.changes().writeGap(new ChangeFile(first, last, timeOf(last), 0, true), "the bucket was down");
+        backup.changes().writeGap(new ChangeFileName(first, last, timeOf(last), 0, true), "the bucket was down");
     }
 
     private void saveDamaged(long first, long last) throws IOException {
-        backup.changes().write(new ChangeFile(first, last, timeOf(last), 0, false), to -> to.write(1));
+        backup.changes().write(new ChangeFileName(first, last, timeOf(last), 0, false), to -> to.write(1));
     }
 
     private long revisionAt(Instant time) throws Exception {
@@ -109,11 +109,11 @@ class RecordedTimesTest {
         return history(FakeKeys.prefix("/a/"), since);
     }
 
-    private String history(Selection selection, long since) throws IOException {
+    private String history(KeySelection selection, long since) throws IOException {
         StringJoiner told = new StringJoiner(" ");
-        History.Listener listener = new History.Listener() {
+        KeyHistory.Listener listener = new KeyHistory.Listener() {
             @Override
-            public void changed(HistoryEntry entry) {
+            public void changed(KeyHistoryEntry entry) {
                 assertFalse(entry.toString().contains("secret"));
                 told.add(entry.revision() + (entry.at().equals(Optional.of(timeOf(entry.revision()))) ? "" : "?"));
             }
@@ -123,7 +123,7 @@ class RecordedTimesTest {
                 told.add("(" + text.replace("file://" + store, "").replaceAll("/\\S+", "FILE") + ")");
             }
         };
-        new History(selection, false, listener)
+        new KeyHistory(selection, false, listener)
                 .list(Optional.of(backup), Optional.of(etcd), Optional.of(timeOf(since)), scratch);
         return told.toString();
     }
@@ -189,7 +189,7 @@ class RecordedTimesTest {
         Files.writeString(store.resolve("etcd/" + CLUSTER + "/suspect-2026-01-01T000500Z.txt"), "");
         etcd.compacted = 12;
         List<String> progress = new ArrayList<>();
-        Past.Reader reader = new Past.Reader(etcd, Optional.of(backup), FakeKeys.prefix("/a/"), scratch, progress::add);
+        KeysAtRevision.Reader reader = new KeysAtRevision.Reader(etcd, Optional.of(backup), FakeKeys.prefix("/a/"), scratch, progress::add);
 
         assertThrows(CommandFailed.class, () -> reader.read(5));
 
@@ -225,7 +225,7 @@ class RecordedTimesTest {
     @Test
     void theHistoryNamesSuspectRevisions() throws IOException {
         save(3, 12);
-        backup.changes().markSuspect(new ChangeFile(11, 12, timeOf(12), 0, false));
+        backup.changes().markSuspect(new ChangeFileName(11, 12, timeOf(12), 0, false));
 
         assertTrue(history(10).matches(".*revisions 11 to 12 are suspect.* 10 11 12"), history(10));
     }
@@ -270,7 +270,7 @@ class RecordedTimesTest {
         Stream.of("/gone/a", "/both", "/both/a").forEach(it -> etcd.put(it, ""));
         etcd.delete("/gone/a");
 
-        String told = history(new Selection(Optional.of(Key.parse(key)), List.of(), List.of()), 0);
+        String told = history(new KeySelection(Optional.of(EtcdKey.parse(key)), List.of(), List.of()), 0);
 
         assertEquals(suggested, told.contains("use --prefix"), told);
     }
@@ -278,7 +278,7 @@ class RecordedTimesTest {
     @Test
     void findsTheMarkOfASlowFinalizerInABusyCluster() throws Exception {
         perRevision = Duration.ofMillis(10);
-        Namespace shop = new Namespace("shop");
+        NamespaceKeys shop = new NamespaceKeys("shop");
         etcd.put("/registry/namespaces/shop", "{\"metadata\":{\"uid\":\"1\"}}");
         etcd.put("/registry/configmaps/shop/db", "{\"metadata\":{\"uid\":\"2\"}}");
         long before = etcd.revision();
@@ -287,7 +287,7 @@ class RecordedTimesTest {
         etcd.delete("/registry/configmaps/shop/db");
         etcd.delete("/registry/namespaces/shop");
         save(3, etcd.revision());
-        Past.Reader sources = new Past.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
+        KeysAtRevision.Reader sources = new KeysAtRevision.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
 
         assertEquals(
                 before,
@@ -296,12 +296,12 @@ class RecordedTimesTest {
 
     @Test
     void findsAnOldDeletionOfANamespaceButNotAcrossAGap() throws Exception {
-        Namespace shop = new Namespace("shop");
+        NamespaceKeys shop = new NamespaceKeys("shop");
         etcd.put("/registry/namespaces/shop", "{\"metadata\":{\"uid\":\"1\"}}");
         etcd.delete("/registry/namespaces/shop");
         IntStream.rangeClosed(15, 25_000).forEach(any -> etcd.put("/other", ""));
         save(3, 24_990);
-        Past.Reader sources = new Past.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
+        KeysAtRevision.Reader sources = new KeysAtRevision.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
         assertEquals(
                 13,
                 NamespaceDifference.find(shop, Optional.empty(), sources).past().revision());

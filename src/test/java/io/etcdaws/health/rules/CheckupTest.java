@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.Backups;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.SnapshotPoint;
-import io.etcdaws.backup.rules.SnapshotTurn;
+import io.etcdaws.backup.rules.SnapshotPosition;
+import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.rules.recovery.RecoveryNews;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Moment;
@@ -91,11 +91,11 @@ class CheckupTest {
                 quota < 0,
                 connections,
                 new Checkup.Stored(
-                        Backups.after(
+                        BackupStatus.after(
                                 NOW,
                                 Duration.ofMinutes(30),
                                 "s3://backups",
-                                newest.map(id -> new SnapshotPoint(id, id.at(), 1)),
+                                newest.map(id -> new SnapshotPosition(id, id.at(), 1)),
                                 Optional.empty(),
                                 failedDrill),
                         Optional.of(lastDrill),
@@ -336,7 +336,7 @@ class CheckupTest {
 
     @Test
     void namesTheSnapshotsOfAnEarlierGroup() {
-        DataVersion version = new DataVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
+        DataStateVersion version = new DataStateVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
         orphaned = Optional.of(new OrphanedSnapshots(
                 new Candidate("s500", "s500", Candidate.Kind.SNAPSHOT, version, List.of()), RestoreCall.of("s500")));
         assertFails(scene(), "snapshots: restore s500 (revision 500,");
@@ -510,7 +510,7 @@ class CheckupTest {
     }
 
     private static boolean upgrades(Scene scene) {
-        return SnapshotTurn.mayBeUpgrading(scene.observation());
+        return SnapshotSchedule.mayBeUpgrading(scene.observation());
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Observation;
@@ -41,7 +41,7 @@ class StuckClusterTest {
                 OptionalLong.empty(),
                 false,
                 Map.of(),
-                Checkup.Stored.unread(Backups.NOT_CONFIGURED, Optional.empty()),
+                Checkup.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodic);
         return Check.problemsIn(Checkup.of(seen, scene.policy(), facts).stream()
                 .filter(it -> Set.of(names).contains(it.name()))

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.health.page.Card;
 import io.etcdaws.health.page.Card.Move;
 import io.etcdaws.health.page.Event;
@@ -108,11 +108,11 @@ class NodeViewTest {
 
     @Test
     void theTimelineReportsWhenBackupsFailAndWhenTheyWorkAgain() {
-        List<Condition> none = Backups.NOT_CONFIGURED.condition().stream().toList();
+        List<Condition> none = BackupStatus.NOT_CONFIGURED.condition().stream().toList();
         conditions.set("snapshot", none);
         conditions.set("snapshot", none);
         conditions.set("snapshot", List.of());
-        String problem = Backups.NOT_CONFIGURED.condition().orElseThrow().message();
+        String problem = BackupStatus.NOT_CONFIGURED.condition().orElseThrow().message();
         assertEquals(
                 List.of(problem, "resolved: " + problem),
                 view().events().stream().map(Event::text).toList());

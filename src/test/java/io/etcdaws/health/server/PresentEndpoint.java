@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.RawHttp;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.health.server.ManagementServer.Pages;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.round.ports.Round;
@@ -82,7 +82,7 @@ public final class PresentEndpoint {
         Metrics metrics = new Metrics(new HandClock(), Specimens.TEXT, new OpenConditions());
         Specimens.of(Round.class).forEach(metrics::ended);
         Specimens.of(Audit.class).forEach(metrics::onChangeTried);
-        Specimens.of(Backups.class).forEach(metrics::backups);
+        Specimens.of(BackupStatus.class).forEach(metrics::backups);
         metrics.certificates(Specimens.of(Expiry.class));
         for (String action : Literals.in("platform/aws", "(?:ec2|autoscaling):[A-Z]\\w+")) {
             Literals.in("platform/aws", "ok").forEach(outcome -> metrics.awsCall(action, outcome));

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.FileVersion;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.S3ObjectVersion;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -82,10 +82,10 @@ class BackupAnywhereIT extends WholeProgramTest {
         program.process().destroyForcibly().onExit().join();
     }
 
-    private ChangeFile writeAndRecord(String key, String value) {
+    private ChangeFileName writeAndRecord(String key, String value) {
         long revision = etcd.write(key, value);
-        ChangeFiles files =
-                Snapshots.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(etcd.node())));
+        ChangeFileDirectory files =
+                SnapshotRepository.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(etcd.node())));
         return Awaitility.await("revision " + revision)
                 .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
                 .orElseThrow();
@@ -131,7 +131,7 @@ class BackupAnywhereIT extends WholeProgramTest {
     void aLaptopListsVerifiesAndExportsAMomentThatPlainEtcdutlRestores() throws IOException {
         etcd.call("kv/put", KeyClient.put("/config/leased", "yes", etcd.grant(3000)));
         // S3 tells its time in whole seconds, so the snapshot may be dated a little later than it was saved.
-        Snapshots snapshots = Snapshots.of(store, group.name());
+        SnapshotRepository snapshots = SnapshotRepository.of(store, group.name());
         Instant saved = snapshots.catalog().readable().get(0).readBy();
         Awaitility.await("the time of the snapshot").until(() -> Instant.now().isAfter(saved));
         Mistake mistake = Awaitility.await("a proven time before the mistake")
@@ -237,16 +237,16 @@ class BackupAnywhereIT extends WholeProgramTest {
             store.writeText("file", content);
         }
         S3Versions versions = store.versions().orElseThrow();
-        List<FileVersion> listed = new ArrayList<>();
+        List<S3ObjectVersion> listed = new ArrayList<>();
         versions.visit(
                 "file",
                 "",
                 it -> listed.add(
-                        new FileVersion(it.name(), it.id(), it.written(), it.ended(), false, it.size(), it.id())));
+                        new S3ObjectVersion(it.name(), it.id(), it.written(), it.ended(), false, it.size(), it.id())));
 
         assertEquals(
                 List.of(listed.get(1).id(), listed.get(0).id()),
-                versions.originals(listed).stream().map(FileVersion::id).toList());
+                versions.originals(listed).stream().map(S3ObjectVersion::id).toList());
     }
 
     @Test
@@ -272,7 +272,7 @@ class BackupAnywhereIT extends WholeProgramTest {
         next.machine().supervise();
         assertSays(next, "snapshot restore latest --yes" + asOf, "Replayed 3 ", "serves the restored data");
         assertEquals(before, KeyClient.keysIn(new KeyClient(next).all()));
-        assertTrue(Snapshots.of(store, group.name())
+        assertTrue(SnapshotRepository.of(store, group.name())
                 .newest(ClusterId.parseHex(LabGroup.clusterId(next)), Instant.MAX)
                 .isPresent());
     }
@@ -293,7 +293,7 @@ class BackupAnywhereIT extends WholeProgramTest {
     }
 
     private void plantASnapshotAndAMark(Instant intact) throws IOException {
-        SnapshotId real = Snapshots.of(store.versions().orElseThrow().asOf(intact), group.name())
+        SnapshotId real = SnapshotRepository.of(store.versions().orElseThrow().asOf(intact), group.name())
                 .list()
                 .get(0);
         Snapshot planted = new Snapshot(new SnapshotId(real.cluster(), intact), intact, 99, 0, "", "3.6.17", List.of());

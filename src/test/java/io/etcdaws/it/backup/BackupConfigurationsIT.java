@@ -3,7 +3,7 @@ package io.etcdaws.it.backup;
 import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.Certificates;
 import io.etcdaws.it.LabGroup;
@@ -52,7 +52,7 @@ class BackupConfigurationsIT extends RecordingTest {
         awaitSaid(program, RECORDING);
         String lease = etcdctl(lost, "lease grant 3000" + login).split(" ", -1)[1];
         etcdctl(lost, "put /recorded yes --lease " + lease + login);
-        Snapshots store = Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+        SnapshotRepository store = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
         awaitSaved(store.changesOf(store.list().get(0).cluster()), 3);
         awaitTag(group);
         kill(program);

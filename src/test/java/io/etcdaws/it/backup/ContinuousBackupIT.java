@@ -9,10 +9,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.it.Capability;
@@ -101,7 +101,7 @@ class ContinuousBackupIT extends RecordingTest {
         Repeater writes = Repeater.start(
                 Duration.ofMillis(200), () -> lost.etcdctl("put", "busy", "yes", "--user", "root:secret"));
         try (SnapshotStore store = S3Server.store("continuous", S3Server.URL)) {
-            Snapshots snapshots = Snapshots.of(store, group.name());
+            SnapshotRepository snapshots = SnapshotRepository.of(store, group.name());
             awaitSaved(snapshots.changesOf(cluster), 10);
             Awaitility.await("a recorded hash").until(() -> hasHash(snapshots, cluster));
         }
@@ -137,7 +137,7 @@ class ContinuousBackupIT extends RecordingTest {
         try (SnapshotStore store = S3Server.store("stopped", S3Server.URL)) {
             // The next file is due in an hour.
             program = startUntilSaved(
-                    node, Snapshots.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))));
+                    node, SnapshotRepository.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))));
         }
         writes.stop();
         long good = etcd.write("key", "good");
@@ -164,7 +164,7 @@ class ContinuousBackupIT extends RecordingTest {
     }
 
     /** A recorder whose watch has sent nothing by its first save waits a whole interval, so it is started again. */
-    private Processes.Running startUntilSaved(LabNode node, ChangeFiles files) {
+    private Processes.Running startUntilSaved(LabNode node, ChangeFileDirectory files) {
         return Awaitility.await("a recorder that has saved")
                 .ignoreException(ConditionTimeoutException.class)
                 .until(
@@ -190,12 +190,12 @@ class ContinuousBackupIT extends RecordingTest {
     @Capability
     void restoresTheMomentBeforeAMistake() {
         Recorded cluster = recorded();
-        Snapshots store = store(cluster.group());
+        SnapshotRepository store = store(cluster.group());
         writeUntilHashed(store, cluster.files(), () -> cluster.etcd().write("key", "old"));
-        ChangeFile good = Awaitility.await("a proven time before the mistake")
+        ChangeFileName good = Awaitility.await("a proven time before the mistake")
                 .until(
                         () -> {
-                            ChangeFile before =
+                            ChangeFileName before =
                                     awaitSaved(cluster.files(), cluster.etcd().write("key", "good"));
                             awaitSaved(cluster.files(), cluster.etcd().write("key", "mistake"));
                             return before;
@@ -254,7 +254,7 @@ class ContinuousBackupIT extends RecordingTest {
         LabNode lost = backedUp(group.node(0));
         group.serving();
         String cluster = LabGroup.clusterId(lost);
-        ChangeFiles files = files(group, cluster);
+        ChangeFileDirectory files = files(group, cluster);
         KeyClient etcd = new KeyClient(lost);
         Processes.Running program = periodicMode(lost);
         awaitSaid(program, RECORDING);
@@ -262,7 +262,7 @@ class ContinuousBackupIT extends RecordingTest {
         long saved = writeUntilHashed(store(group), files, () -> etcd.write("key", "saved"));
         String second = lost.run("snapshot", "save").succeeded().replaceAll("^saved | .*\n$", "");
         long first = awaitSaved(files, etcd.write("key", "first")).last();
-        ChangeFile middle = awaitSaved(files, etcd.write("key", "middle"));
+        ChangeFileName middle = awaitSaved(files, etcd.write("key", "middle"));
         long last = awaitSaved(files, etcd.write("key", "last")).last();
         assertSays(
                 lost.run("snapshot", "verify").succeeded(),
@@ -307,7 +307,7 @@ class ContinuousBackupIT extends RecordingTest {
         LabGroup group = groupOf(3);
         group.nodes().forEach(this::backedUp);
         group.serving();
-        ChangeFiles files = files(group, LabGroup.clusterId(group.node(0)));
+        ChangeFileDirectory files = files(group, LabGroup.clusterId(group.node(0)));
         KeyClient etcd = new KeyClient(group.node(0));
         group.nodes().forEach(this::periodicMode);
         Processes.Running first = Awaitility.await("a recorder")
@@ -347,14 +347,14 @@ class ContinuousBackupIT extends RecordingTest {
 
         assertSays(
                 cluster.files()
-                        .reasonOf(cluster.files().lastAfter(0, ChangeFile::gap).orElseThrow()),
+                        .reasonOf(cluster.files().lastAfter(0, ChangeFileName::gap).orElseThrow()),
                 "compacted");
         assertEnds(7, "revisions 3 to 4 were not recorded", restore(node, "latest --replace --revision 3"));
         assertSays(restore(node, "latest --replace --revision 5").succeeded(), "Replayed 1 recorded revisions");
 
         endPrograms();
         DirectoryStore store = new DirectoryStore(directory.resolve("store"));
-        Snapshots snapshots = Snapshots.of(store, cluster.group().name());
+        SnapshotRepository snapshots = SnapshotRepository.of(store, cluster.group().name());
         String afterGap = cluster.group().name() + "/" + snapshots.list().get(0);
         store.delete(afterGap + ".json");
         store.delete(afterGap + ".db.gz");

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.changes.ChangeWriter;
+import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
@@ -104,9 +104,9 @@ class ExactRestoreIT extends RecordingTest {
     void aLeaseGetsTheTimeToLiveThatEtcdToldLater(String revision) throws IOException {
         LabGroup group = groupOf(1).serving();
         backedUp(group.node(0)).run("snapshot", "save").succeeded();
-        ChangeFiles files = files(group, LabGroup.clusterId(group.node(0)));
+        ChangeFileDirectory files = files(group, LabGroup.clusterId(group.node(0)));
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        try (ChangeWriter writer = new ChangeWriter(content, files.cluster())) {
+        try (ChangeFileWriter writer = new ChangeFileWriter(content, files.cluster())) {
             for (long at = 2; at <= 3; at++) {
                 writer.beginRevision(at, Instant.now());
                 writer.lease(7, at == 2 ? OptionalLong.empty() : OptionalLong.of(86_400));
@@ -114,7 +114,7 @@ class ExactRestoreIT extends RecordingTest {
             }
             writer.end(0);
         }
-        files.write(new ChangeFile(2, 3, Instant.now(), 0, false), content::writeTo);
+        files.write(new ChangeFileName(2, 3, Instant.now(), 0, false), content::writeTo);
         group.cloud().tag("etcd-aws:cluster-id", files.cluster().toString());
         LabNode next = backedUp(loseAll(group));
         next.machine().boot();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -23,7 +23,7 @@ class KubernetesIT extends RecordingTest {
     @Test
     void afterTheLossOfTheRecorderAndThenOfAllNodesTheApiServerHasTheSameObjects() throws Exception {
         LabGroup group = groupOf(3).serving();
-        ChangeFiles files = files(group, LabGroup.clusterId(group.node(0)));
+        ChangeFileDirectory files = files(group, LabGroup.clusterId(group.node(0)));
         group.nodes().forEach(node -> periodicMode(backedUp(node)));
         int recorder = Awaitility.await("a recorder")
                 .until(

@@ -10,8 +10,8 @@ import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.ChosenData;
 import io.etcdaws.backup.restore.RefusedChoice;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.it.KeyClient;
@@ -122,12 +122,12 @@ class LateFilesIT extends RecordingTest {
     }
 
     private void awaitSnapshotOf(long revision, LabGroup group) {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
+        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
         Awaitility.await("a snapshot of revision " + revision)
                 .until(() -> snapshots.catalog().readable().stream().anyMatch(it -> it.revision() == revision));
     }
 
-    private long recordTwoFiles(LabNode node, ChangeFiles files) {
+    private long recordTwoFiles(LabNode node, ChangeFileDirectory files) {
         awaitSaved(files, write(node));
         write(node);
         return awaitSaved(files, write(node)).last();

@@ -1,6 +1,6 @@
 package io.etcdaws.it.backup;
 
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
@@ -20,7 +20,7 @@ class LongRetentionIT extends RecordingTest {
     void theRecordingContinuesAndIsRestored() throws IOException {
         Recorded cluster = recorded();
         LabNode node = cluster.group().node(0);
-        ChangeFile old = awaitSaved(cluster.files(), cluster.etcd().write("key", "old"));
+        ChangeFileName old = awaitSaved(cluster.files(), cluster.etcd().write("key", "old"));
         long ofSnapshot = cluster.etcd().write("key", "saved");
         awaitSaved(cluster.files(), ofSnapshot);
         kill(cluster.program());
@@ -42,11 +42,11 @@ class LongRetentionIT extends RecordingTest {
         assertSays(restore(backedUp(loseAll(cluster.group())), "latest").succeeded(), "up to revision " + last);
     }
 
-    private static void multiply(ChangeFile file, Path changes) throws IOException {
+    private static void multiply(ChangeFileName file, Path changes) throws IOException {
         Path original = changes.resolve(file.toString());
         for (int count = 1; count < FILES; count++) {
             Path next = changes.resolve(
-                    new ChangeFile(file.first(), file.last(), file.at().minusSeconds(5L * count), 0, false).toString());
+                    new ChangeFileName(file.first(), file.last(), file.at().minusSeconds(5L * count), 0, false).toString());
             if (count % LINKS_PER_FILE == 0) {
                 original = Files.copy(original, next);
             } else {

@@ -2,7 +2,7 @@ package io.etcdaws.it.backup;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
@@ -35,7 +35,7 @@ class MissingFileIT extends RestoringTest {
                 .ignoreExceptions()
                 .until(
                         () -> files("@changes").stream()
-                                .filter(it -> ChangeFile.parse(String.valueOf(it.getFileName()))
+                                .filter(it -> ChangeFileName.parse(String.valueOf(it.getFileName()))
                                         .filter(file -> file.last() == revision)
                                         .isPresent())
                                 .findFirst(),

@@ -3,7 +3,7 @@ package io.etcdaws.it.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -42,7 +42,7 @@ class PromptBackupIT extends RecordingTest {
             assertEquals(itsSnapshotFails, said.contains("No first snapshot was saved"), said);
         }
 
-        ChangeFiles files = files(group, LabGroup.clusterId(node));
+        ChangeFileDirectory files = files(group, LabGroup.clusterId(node));
         KeyClient etcd = new KeyClient(node);
         Awaitility.await("a recorded change").until(() -> {
             etcd.write("key", "new");

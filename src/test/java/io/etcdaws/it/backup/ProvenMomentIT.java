@@ -3,11 +3,11 @@ package io.etcdaws.it.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.changes.Overflow;
-import io.etcdaws.backup.record.ClusterRecorder;
-import io.etcdaws.backup.rules.RecorderTurn;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.record.ChangeRecorder;
+import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
@@ -31,14 +31,14 @@ import org.junit.jupiter.api.Test;
 
 /** {@code --at} with real etcd after faults of the store and the clocks. The recorder runs in the test, which sets its clocks. */
 class ProvenMomentIT extends WholeProgramTest {
-    private static final RecorderTurn FIRST = new RecorderTurn(0, true, false, Optional.empty());
+    private static final RecorderElection FIRST = new RecorderElection(0, true, false, Optional.empty());
 
     private volatile Duration recorderAhead = Duration.ZERO;
     private LabNode node;
     private ChangeSource member;
     private FaultyStore store;
-    private Snapshots snapshots;
-    private ClusterRecorder recorder;
+    private SnapshotRepository snapshots;
+    private ChangeRecorder recorder;
 
     @BeforeEach
     void startRecording() throws IOException {
@@ -54,12 +54,12 @@ class ProvenMomentIT extends WholeProgramTest {
         member = new HttpEtcdClient(LabGroup.SYSTEM, settings, Credentials.none())
                 .changesOf(settings.endpoint(Address.parse(node.address())));
         store = new FaultyStore(directory.resolve("store"));
-        snapshots = Snapshots.of(store, group.name());
-        recorder = new ClusterRecorder(
+        snapshots = SnapshotRepository.of(store, group.name());
+        recorder = new ChangeRecorder(
                 snapshots,
                 saveSnapshot().id().cluster(),
-                new ClusterRecorder.Parts(
-                        Duration.ZERO, () -> Instant.now().plus(recorderAhead), Instant::now, Overflow.Limits.USUAL));
+                new ChangeRecorder.Parts(
+                        Duration.ZERO, () -> Instant.now().plus(recorderAhead), Instant::now, UploadSpillBuffer.Limits.USUAL));
         recorder.proceed(member, member.position().revision(), FIRST);
     }
 

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.replay.ReplayingEtcd;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.ReplayProof;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
@@ -56,7 +56,7 @@ class RandomHistoryIT extends WholeProgramTest {
     private static final long LONG_LEASE = 3600;
 
     /** The keys and the hash that etcd had at a revision. */
-    private record State(long revision, Map<String, String> keys, RecordedHash hash) {}
+    private record State(long revision, Map<String, String> keys, RecordedKeyHash hash) {}
 
     private final HttpEtcdClient client = new HttpEtcdClient(
             LabGroup.SYSTEM,
@@ -80,8 +80,8 @@ class RandomHistoryIT extends WholeProgramTest {
                 .with("ETCD_AWS_CHANGES_INTERVAL", "1s")
                 .with("ETCD_AWS_MANAGEMENT_ADDRESS", "off");
         KeyClient etcd = new KeyClient(node);
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
-        ChangeFiles files = snapshots.changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
+        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
+        ChangeFileDirectory files = snapshots.changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
 
         for (int round = 0; round < ROUNDS; round++) {
             Processes.Running recorder = node.start();
@@ -122,13 +122,13 @@ class RandomHistoryIT extends WholeProgramTest {
         }
     }
 
-    private static long awaitSaved(ChangeFiles files, long revision) {
+    private static long awaitSaved(ChangeFileDirectory files, long revision) {
         Awaitility.await("revision " + revision + " in the store")
                 .until(() -> files.lastAfter(revision - 1, any -> true).isPresent());
         return revision;
     }
 
-    private void saveSometimes(Snapshots snapshots, LabNode node, Random random) throws IOException {
+    private void saveSometimes(SnapshotRepository snapshots, LabNode node, Random random) throws IOException {
         if (random.nextBoolean()) {
             snapshots.saveFrom(
                     () -> EtcdException.await(client.snapshot(endpoint(node))), Instant.now(), Instant.now());
@@ -173,10 +173,10 @@ class RandomHistoryIT extends WholeProgramTest {
         long revision = KeyClient.revisionIn(all);
         KeysHash hash = EtcdException.await(client.hash(endpoint(etcd.node()), revision));
         states.add(
-                new State(revision, KeyClient.keysIn(all), new RecordedHash(revision, hash.compacted(), hash.hash())));
+                new State(revision, KeyClient.keysIn(all), new RecordedKeyHash(revision, hash.compacted(), hash.hash())));
     }
 
-    private void assertRestores(State state, Snapshot base, Snapshots snapshots, Replay replay, String what)
+    private void assertRestores(State state, Snapshot base, SnapshotRepository snapshots, Replay replay, String what)
             throws IOException {
         Path work = Files.createTempDirectory(directory, "replay");
         try (InputStream data = snapshots.open(base)) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.KeyClient;
@@ -43,7 +43,7 @@ final class RecoveringGroup {
         live.formed().withoutInvariants();
         RestoringTest.awaitTag(live.group());
         Awaitility.await("the first snapshot")
-                .until(() -> !Snapshots.of(store, live.group().name())
+                .until(() -> !SnapshotRepository.of(store, live.group().name())
                         .catalog()
                         .readable()
                         .isEmpty());

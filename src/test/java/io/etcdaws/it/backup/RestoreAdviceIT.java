@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.restore.Records;
-import io.etcdaws.backup.snapshot.ChangeFiles;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.it.Certificates;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
@@ -104,7 +104,7 @@ class RestoreAdviceIT extends RestoringTest {
         // The restore waits for this instance, which is switched off.
         LabNode silent = live.group().launch();
         String[] command = {"snapshot", "restore", "latest", "--at", "2 seconds ago", "--replace", "--yes"};
-        ChangeFiles files = store(live.group()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
+        ChangeFileDirectory files = store(live.group()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
         Instant recorded = RecordingTest.awaitSaved(files, KeyClient.revisionIn(new KeyClient(node).all()))
                 .at();
         Awaitility.await("the last write to be older than that")

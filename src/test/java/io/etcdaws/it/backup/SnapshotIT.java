@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.EtcdGateway;
@@ -115,9 +115,9 @@ class SnapshotIT extends WholeProgramTest {
             long deleted = node.run("snapshot", "prune").succeeded().lines().count();
 
             assertEquals(
-                    1100, deleted + Snapshots.of(store, group.name()).list().size());
+                    1100, deleted + SnapshotRepository.of(store, group.name()).list().size());
             assertTrue(deleted > 1000, () -> "only " + deleted);
-            assertEquals(9, Snapshots.of(store, group.name() + "-2").list().size());
+            assertEquals(9, SnapshotRepository.of(store, group.name() + "-2").list().size());
         }
     }
 

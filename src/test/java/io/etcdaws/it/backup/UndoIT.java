@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.Certificates;
@@ -79,7 +79,7 @@ class UndoIT extends WholeProgramTest {
         }
     }
 
-    private static Mistake recordAMistake(LabNode node, ChangeFiles files) {
+    private static Mistake recordAMistake(LabNode node, ChangeFileDirectory files) {
         put(node, "/app/color", "blue");
         IntStream.range(0, 200).forEach(key -> put(node, "/app/" + key, "secret " + key));
         put(node, "/app/\u001b[2J\n", "odd");
@@ -111,8 +111,8 @@ class UndoIT extends WholeProgramTest {
                 .ignoreExceptions()
                 .until(() -> Files.readString(node.directory().resolve("etcd-aws.log"))
                         .contains("recording the changes"));
-        Snapshots store = Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name());
-        ChangeFiles files = store.changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
+        SnapshotRepository store = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
+        ChangeFileDirectory files = store.changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
         Mistake mistake = Awaitility.await("a proven time before the mistake")
                 .until(
                         () -> recordAMistake(node, files),
@@ -145,7 +145,7 @@ class UndoIT extends WholeProgramTest {
         run(node, lastCommandIn(undone) + " --yes").succeeded();
         assertEquals("", etcdctl(node, "get --prefix /app/"));
 
-        files.markSuspect(new ChangeFile(5, 6, mistake.at(), 0, false));
+        files.markSuspect(new ChangeFileName(5, 6, mistake.at(), 0, false));
         assertEnds(7, "revisions 5 to 6 are suspect", run(node, "undo --prefix /app/ --revision 7 --yes"));
     }
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.etcdaws.backup.snapshot.ChangeFiles;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -243,8 +243,8 @@ class ClusterLifeIT extends WholeProgramTest {
 
         /** A snapshot alone does not count, because it does not show that the changes are recorded. */
         private void awaitInBackup(Write write) {
-            ChangeFiles files =
-                    Snapshots.of(installation.store(), live.group().name()).changesOf(write.cluster());
+            ChangeFileDirectory files =
+                    SnapshotRepository.of(installation.store(), live.group().name()).changesOf(write.cluster());
             Awaitility.await(write.key() + " in the recorded changes")
                     .pollInterval(Duration.ofMillis(500))
                     .until(() -> files.lastAfter(write.revision() - 1, file -> !file.gap())

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
@@ -91,7 +91,7 @@ class LifecycleIT extends WholeProgramTest {
                                 "ETCD_AWS_SNAPSHOT_LOCATION", store.toUri().toString()))
                 .formed();
         live.enableHooks();
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(store), group.name());
+        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(store), group.name());
         Awaitility.await("a regular snapshot").until(() -> !snapshots.list().isEmpty());
         for (int key = 0; key < 200; key++) {
             assertTrue(EtcdGateway.put(group.node(0), "key " + key, new byte[1], Duration.ofSeconds(20)));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
@@ -150,8 +150,8 @@ class PeriodicIT extends SharedGroupTest {
         Path backups = directory.resolve("backups");
 
         configure("etcd-aws.snapshot { location = \"" + backups.toUri() + "\", interval = 5s }\n");
-        Snapshots snapshots =
-                Snapshots.of(new DirectoryStore(backups), live().group().name());
+        SnapshotRepository snapshots =
+                SnapshotRepository.of(new DirectoryStore(backups), live().group().name());
         Awaitility.await("two snapshots").until(() -> snapshots.list().size() >= 2);
         assertOneSnapshotInEachInterval(snapshots.list());
 

@@ -3,7 +3,7 @@ package io.etcdaws.it.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.changes.ChangeListener;
+import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.it.KeyClient;
@@ -49,7 +49,7 @@ class ManyLeasesIT extends RecordingTest {
         Map<Long, OptionalLong> recorded = new LinkedHashMap<>();
         FetchedChanges.from(
                         cluster.files(), 1, Moment.LATEST, Long.MAX_VALUE, Files.createTempDirectory(directory, "copy"))
-                .read(1, new ChangeListener() {
+                .read(1, new ChangeFileListener() {
                     @Override
                     public void lease(long id, OptionalLong seconds) {
                         recorded.putIfAbsent(id, seconds);

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.backup.rules.usage.Contents;
+import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.membership.peersfile.StoredPeersFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.DataDirectory;

@@ -3,7 +3,7 @@ package io.etcdaws.simulation.checker;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
@@ -88,10 +88,10 @@ public record StoredDates(Map<String, byte[]> files) {
                                 && new String(it.getValue(), StandardCharsets.UTF_8).contains("suspect")));
     }
 
-    Stream<ChangeFile> names(ClusterId cluster) {
+    Stream<ChangeFileName> names(ClusterId cluster) {
         return of(cluster)
                 .flatMap(it ->
-                        ChangeFile.parse(it.getKey().substring(it.getKey().lastIndexOf('/') + 1)).stream());
+                        ChangeFileName.parse(it.getKey().substring(it.getKey().lastIndexOf('/') + 1)).stream());
     }
 
     /** A revision is there twice if two nodes have recorded it. */

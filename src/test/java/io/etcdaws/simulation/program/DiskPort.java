@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.rules.usage.Contents;
+import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.data.Damage;

@@ -1,18 +1,18 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.changes.RevisionFinder;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.restore.Restore;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.rules.undo.Prefix;
-import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.KeyPrefix;
+import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.undo.ClusterBackup;
-import io.etcdaws.backup.undo.Difference;
-import io.etcdaws.backup.undo.Scratch;
-import io.etcdaws.backup.undo.Undo;
+import io.etcdaws.backup.undo.CurrentClusterBackup;
+import io.etcdaws.backup.undo.KeyDifference;
+import io.etcdaws.backup.undo.UndoScratchSpace;
+import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -38,8 +38,8 @@ import java.util.Optional;
 public final class DryRun extends SimulatedPorts {
     static final String RESTORE = "restore";
     static final String UNDO = "undo";
-    private static final Selection KEYS =
-            new Selection(Optional.empty(), List.of(Prefix.parse(ClientHistory.PREFIX)), List.of());
+    private static final KeySelection KEYS =
+            new KeySelection(Optional.empty(), List.of(KeyPrefix.parse(ClientHistory.PREFIX)), List.of());
 
     private final Observation seen;
     private final Moment moment;
@@ -88,16 +88,16 @@ public final class DryRun extends SimulatedPorts {
         }
         Question question = new Question(world, moment);
         KeysCopy etcd = new KeysCopy(present % 2 == 0 ? state.keys().compact(present) : state.keys());
-        Optional<ClusterBackup> backup = snapshots(seen).map(it -> new ClusterBackup(new Backup(it), state.cluster()));
-        try (Scratch scratch = new Scratch(directory)) {
+        Optional<CurrentClusterBackup> backup = snapshots(seen).map(it -> new CurrentClusterBackup(new BackupReader(it), state.cluster()));
+        try (UndoScratchSpace scratch = new UndoScratchSpace(directory)) {
             long revision = moment.time().isPresent()
                     ? backup.orElseThrow()
                             .revisionAt(
-                                    moment.time().get(), now(), present, RevisionFinder.FOR_THE_RECORDER, line -> {})
+                                    moment.time().get(), now(), present, RevisionAtTimeFinder.FOR_THE_RECORDER, line -> {})
                     : moment.revision().orElseThrow();
-            Difference difference = Difference.find(
-                    new Difference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});
-            new Undo(etcd, line -> {}).apply(difference);
+            KeyDifference difference = KeyDifference.find(
+                    new KeyDifference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});
+            new UndoWriter(etcd, line -> {}).apply(difference);
             world.moments.check(
                     new MomentsAreExact.Answer(
                             UNDO, question, state.cluster(), revision, difference.source(), StoredDates.of(world)),

@@ -1,8 +1,8 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.EntryStore;
@@ -121,7 +121,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
         return new Jobs.Parts(
                 settings,
                 new MaintenancePort(world, program),
-                new BackupStore(seen -> world.store.portOf(program)),
+                new LazySnapshotStore(seen -> world.store.portOf(program)),
                 this::drill,
                 () -> new RecoveryRun(world, program),
                 this,
@@ -171,7 +171,7 @@ public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.R
     }
 
     /** Stands in for etcdutl and a scratch etcd. */
-    private String drill(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException {
+    private String drill(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) throws IOException {
         try (InputStream data = snapshots.open(snapshot)) {
             return seen.self().id() + " restored revision "
                     + DatabaseImage.of(data.readAllBytes()).keys().revision();

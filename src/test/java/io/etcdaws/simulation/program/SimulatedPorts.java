@@ -1,16 +1,16 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.changes.RecordedHash;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.Replay;
 import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.Confirmation;
+import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.restore.Boot;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.snapshot.Confirmer;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -96,8 +96,8 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Optional<Snapshots> snapshots(Observation seen) {
-        return Optional.of(Snapshots.of(store(), seen.group().name()))
+    public Optional<SnapshotRepository> snapshots(Observation seen) {
+        return Optional.of(SnapshotRepository.of(store(), seen.group().name()))
                 .filter(it -> world.plan.has(Plan.Option.SNAPSHOTS));
     }
 
@@ -130,7 +130,7 @@ abstract class SimulatedPorts
     public Replay replay(EtcdTool tool) {
         return new Replay(tool, (directory, lastEntry, expected, hash) -> {
             pass(500);
-            return ToolsModel.applyLog(directory, hash.map(RecordedHash::revision));
+            return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
         });
     }
 
@@ -209,8 +209,8 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Confirmer confirmer(Observation seen) {
-        return any -> new Confirmation.Unconfirmed("a simulated restore asks for no hashes");
+    public SnapshotConfirmer confirmer(Observation seen) {
+        return any -> new SnapshotConfirmation.Unconfirmed("a simulated restore asks for no hashes");
     }
 
     @Override

@@ -3,12 +3,12 @@ package io.etcdaws.startup.wiring;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.etcdaws.backup.rules.namespace.Namespace;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.undo.Key;
+import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.undo.Prefix;
-import io.etcdaws.backup.rules.undo.Selection;
+import io.etcdaws.backup.rules.undo.KeyPrefix;
+import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ToolCommand;
@@ -51,11 +51,11 @@ final class AdvisedCommands {
             List.of(new ClusterId(-1)),
             KeySet.class,
             List.of(
-                    Namespace.parse("shop"),
-                    new Selection(
-                            Optional.of(Key.parse("-it's a $key")),
-                            List.of(Prefix.parse("/a/*/")),
-                            List.of(Prefix.parse("/a/b/")))),
+                    NamespaceKeys.parse("shop"),
+                    new KeySelection(
+                            Optional.of(EtcdKey.parse("-it's a $key")),
+                            List.of(KeyPrefix.parse("/a/*/")),
+                            List.of(KeyPrefix.parse("/a/b/")))),
             Long.class,
             List.of(56L),
             Moment.class,

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.backup.rules.ChangeFile;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
@@ -114,7 +114,7 @@ final class DryRunTest {
         Path changes = Files.createDirectories(directory.resolve("@changes/etcd/c1"));
         for (int revision = 3; revision <= 6; revision++) {
             Instant at = Instant.parse("2020-0" + revision + "-01T00:00:00Z");
-            Files.createFile(changes.resolve(new ChangeFile(revision, revision, at, 0, false).toString()));
+            Files.createFile(changes.resolve(new ChangeFileName(revision, revision, at, 0, false).toString()));
         }
         List<Path> before = files();
 

@@ -1,8 +1,8 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.RestoreAccess;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.membership.compare.VerdictStore;
@@ -50,8 +50,8 @@ public final class FaultyJobs implements AutoCloseable {
         return new Jobs.Parts(
                 settings,
                 faulty(MaintenanceClient.class),
-                new BackupStore(seen -> faulty(SnapshotStore.class)),
-                faulty(Drill.class),
+                new LazySnapshotStore(seen -> faulty(SnapshotStore.class)),
+                faulty(RestoreDrill.class),
                 () -> faulty(RestoreAccess.class),
                 faulty(OwnDisk.class),
                 faulty(WitnessStore.class),

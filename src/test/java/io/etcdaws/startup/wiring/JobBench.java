@@ -1,10 +1,10 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.backup.jobs.BackupStore;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.RestoreAccess;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.snapshot.Drill;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
@@ -53,9 +53,9 @@ public final class JobBench implements Jobs.Reports {
     OwnDisk disk = answering(OwnDisk.class, Map.of());
     WitnessStore witnesses = answering(WitnessStore.class, Map.of());
     public EntryStore entries = answering(EntryStore.class, Map.of());
-    public Drill drill = (snapshots, snapshot, seen) -> "it is good";
+    public RestoreDrill drill = (snapshots, snapshot, seen) -> "it is good";
     public RestoreAccess restores = answering(RestoreAccess.class, Map.of());
-    public Optional<Backups> backups = Optional.empty();
+    public Optional<BackupStatus> backups = Optional.empty();
     public Optional<RecordingHealth> recording = Optional.empty();
 
     /** Without it, the test itself waits for the work. */
@@ -81,7 +81,7 @@ public final class JobBench implements Jobs.Reports {
         return new Jobs.Parts(
                 Settings.load(Defaults.PERIODIC_MODE, variables),
                 client,
-                new BackupStore(seen -> store),
+                new LazySnapshotStore(seen -> store),
                 drill,
                 () -> restores,
                 disk,
@@ -164,7 +164,7 @@ public final class JobBench implements Jobs.Reports {
     }
 
     @Override
-    public void backups(Backups known) {
+    public void backups(BackupStatus known) {
         backups = Optional.of(known);
     }
 

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import io.etcdaws.HandClock;
-import io.etcdaws.backup.rules.Backups;
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.health.DoctorCommand;
@@ -62,7 +62,7 @@ public final class PresentJson {
     private void addStatus() {
         List<Round> rounds = Specimens.of(Round.class);
         List<Audit> audits = Specimens.of(Audit.class);
-        Backups backups = Specimens.of(Backups.class).get(0);
+        BackupStatus backups = Specimens.of(BackupStatus.class).get(0);
         for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
             OpenConditions conditions = new OpenConditions();
             conditions.set("rounds", rounds.get(i % rounds.size()).conditions());

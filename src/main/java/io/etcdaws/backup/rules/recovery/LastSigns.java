@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -59,14 +59,14 @@ public record LastSigns(List<SignOfLife> signs, List<Seat> members) {
     }
 
     /** Returns the latest time before which the data has every acknowledged write, or empty if no sign proves such a time. */
-    Optional<Instant> completeUntil(DataVersion data) {
+    Optional<Instant> completeUntil(DataStateVersion data) {
         return signs.stream()
                 .filter(it -> hasWritesBefore(it, data))
                 .map(SignOfLife::at)
                 .max(Instant::compareTo);
     }
 
-    private static boolean hasWritesBefore(SignOfLife sign, DataVersion data) {
+    private static boolean hasWritesBefore(SignOfLife sign, DataStateVersion data) {
         return data.isOf(sign.cluster()) && sign.revision() <= data.revision();
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.CheckResult;
@@ -23,9 +23,9 @@ public record BackupLoss(
         String group,
         State before,
         State furthest,
-        Optional<DataVersion> left,
-        Optional<DataVersion> newestLost,
-        Optional<DataVersion> newest) {
+        Optional<DataStateVersion> left,
+        Optional<DataStateVersion> newestLost,
+        Optional<DataStateVersion> newest) {
 
     /** This text introduces the advice to run a command with {@code --as-of}. */
     public static final String TO_READ = "To read the backup as it was before";
@@ -34,7 +34,7 @@ public record BackupLoss(
     public static final String CANNOT_CHECK = "Cannot check whether newer files of the backup were deleted: ";
 
     /** Holds the newest data that the backup reached as of a time. */
-    public record State(Instant time, Optional<DataVersion> reach) {
+    public record State(Instant time, Optional<DataStateVersion> reach) {
         /** Returns the state that reaches the newest data. If several reach equally far, the earliest one wins. */
         public static Optional<State> furthest(List<State> states) {
             return states.stream()
@@ -63,7 +63,7 @@ public record BackupLoss(
      * Returns whether the command asks for data after {@code reach}. The time of {@code reach} itself counts as later, because a time needs evidence
      * from after it.
      */
-    private static boolean isAfter(RestoreCall call, DataVersion reach) {
+    private static boolean isAfter(RestoreCall call, DataStateVersion reach) {
         Moment moment = call.until();
         return moment.time()
                 .or(() -> SnapshotId.parse(call.source()).map(SnapshotId::at))
@@ -77,12 +77,12 @@ public record BackupLoss(
     }
 
     /** Returns whether the lost files have later changes than the given data. */
-    public boolean isBeyond(DataVersion data) {
+    public boolean isBeyond(DataStateVersion data) {
         return isNewer(newestLost, Optional.of(data));
     }
 
     /** Returns whether the backup once reached later data than {@code best}, or than the present backup if {@code best} is empty. */
-    public boolean wasBetterThan(Optional<DataVersion> best) {
+    public boolean wasBetterThan(Optional<DataStateVersion> best) {
         return isNewer(furthest.reach(), best.or(() -> left));
     }
 
@@ -91,7 +91,7 @@ public record BackupLoss(
      *
      * @param wantsLatest whether the command asks for the end of the backup
      */
-    public Problem addedTo(Problem refusal, Optional<DataVersion> offered, RestoreCall call, boolean wantsLatest) {
+    public Problem addedTo(Problem refusal, Optional<DataStateVersion> offered, RestoreCall call, boolean wantsLatest) {
         Problem both = refusal.and(toString());
         RestoreCall earlier = Terms.unattended(call).again().readingAsOf(Optional.of(asOfFor(call, wantsLatest)));
         return !wantsLatest || wasBetterThan(offered)
@@ -99,7 +99,7 @@ public record BackupLoss(
                 : both;
     }
 
-    private static boolean isNewer(Optional<DataVersion> one, Optional<DataVersion> other) {
+    private static boolean isNewer(Optional<DataStateVersion> one, Optional<DataStateVersion> other) {
         return one.filter(it -> other.stream().allMatch(known -> it.isNewerThan(known, Optional.empty())))
                 .isPresent();
     }

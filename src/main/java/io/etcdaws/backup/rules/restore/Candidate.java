@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param own whether it is the data of this node's member
  */
 public record Candidate(
-        String name, String description, Kind kind, DataVersion version, List<KnownMember> members, boolean own)
+        String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members, boolean own)
         implements Finding {
     private static final String WITH_CHANGES = "+changes";
     private static final String OWN = "this node's own data";
@@ -36,7 +36,7 @@ public record Candidate(
         CHANGES,
         /** The data is the snapshot that a restore saved before it replaced a cluster, so somebody wanted to discard that state. */
         BEFORE_RESTORE,
-        /** The data is a snapshot in the group's store from a member whose data differed from the majority. See {@code Provenance}. */
+        /** The data is a snapshot in the group's store from a member whose data differed from the majority. See {@code SnapshotProvenance}. */
         SUSPECT,
         /** The data is a stored snapshot whose description was lost, and rebuilt from its data. It may be suspect although it has no mark. */
         UNDESCRIBED,
@@ -79,7 +79,7 @@ public record Candidate(
     }
 
     /** Creates a candidate for data that does not belong to this node's member. */
-    public Candidate(String name, String description, Kind kind, DataVersion version, List<KnownMember> members) {
+    public Candidate(String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members) {
         this(name, description, kind, version, members, false);
     }
 
@@ -101,7 +101,7 @@ public record Candidate(
                 on.value(),
                 own ? OWN : "the data on " + on,
                 provides ? Kind.RUNNING_MEMBER : own ? Kind.DATABASE : Kind.OUT_OF_REACH,
-                new DataVersion(Optional.of(member.cluster()), revision, seen.now()),
+                new DataStateVersion(Optional.of(member.cluster()), revision, seen.now()),
                 member.members().stream()
                         .filter(it -> !it.peerUrls().isEmpty())
                         .map(KnownMember::of)
@@ -128,7 +128,7 @@ public record Candidate(
     }
 
     /** Returns the candidate for this node's database file, which is read if etcd is stopped or does not answer. */
-    public static Candidate ownDatabase(String path, DataVersion version) {
+    public static Candidate ownDatabase(String path, DataStateVersion version) {
         return new Candidate(path, OWN, Kind.DATABASE, version, List.of(), true);
     }
 
@@ -148,7 +148,7 @@ public record Candidate(
     /** Returns this data with the revision that was read from its file. */
     public Candidate at(long revision) {
         return new Candidate(
-                name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members, own);
+                name, description, kind, new DataStateVersion(version.cluster(), revision, version.at()), members, own);
     }
 
     /** Returns this snapshot with the recorded changes up to a revision. {@code at} is the time when that revision was seen. */
@@ -158,7 +158,7 @@ public record Candidate(
                 name + WITH_CHANGES,
                 description + " and the changes after it",
                 Kind.CHANGES,
-                new DataVersion(version.cluster(), revision, reached),
+                new DataStateVersion(version.cluster(), revision, reached),
                 members);
     }
 
@@ -173,7 +173,7 @@ public record Candidate(
 
     /** Returns why this suspect data is suspect, as a clause that follows "because". */
     String whySuspect() {
-        return isOnNode() ? "it was found to differ from that of the majority" : Provenance.WHY_SUSPECT;
+        return isOnNode() ? "it was found to differ from that of the majority" : SnapshotProvenance.WHY_SUSPECT;
     }
 
     /** Returns whether a replay can begin with this data. */

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Loss.Need;
 import io.etcdaws.model.ClusterTag;
@@ -138,8 +138,8 @@ public final class Choice {
                 .filter(it -> !it.cluster().equals(data.version().cluster())
                         && !it.isKnownTo(inventory().tag()))
                 .filter(it -> it.revision() > data.version().revision())
-                .max(Comparator.comparingLong(DataVersion::revision))
-                .flatMap(DataVersion::cluster);
+                .max(Comparator.comparingLong(DataStateVersion::revision))
+                .flatMap(DataStateVersion::cluster);
     }
 
     /**
@@ -182,7 +182,7 @@ public final class Choice {
                 Stream.concat(Stream.of(data), inventory().candidates())
                         .map(Candidate::version)
                         .filter(it -> it.isOf(cluster))
-                        .mapToLong(DataVersion::revision)
+                        .mapToLong(DataStateVersion::revision)
                         .reduce(1, Math::max));
     }
 

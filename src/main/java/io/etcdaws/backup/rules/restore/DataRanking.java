@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
@@ -29,7 +29,7 @@ public final class DataRanking {
                         inventory.candidates().filter(it -> !isUnused(it)).map(Candidate::version),
                         inventory.all(Finding.Recorded.class).map(Finding.Recorded::version))
                 .collect(Collectors.toMap(
-                        DataVersion::cluster, DataVersion::at, BinaryOperator.maxBy(Instant::compareTo)));
+                        DataStateVersion::cluster, DataStateVersion::at, BinaryOperator.maxBy(Instant::compareTo)));
         this.newestFirst = Comparator.comparing(this::isUnused).thenComparing(Candidate::version, this::compare);
         this.fitting = new FittingClusters(inventory, this::compare).of(intent.until());
         this.all = rank();
@@ -140,7 +140,7 @@ public final class DataRanking {
     }
 
     /** Returns whether a restore of the latest data must read the changes up to their last file, because they may be newer than all data on the nodes. */
-    public boolean needsChanges(Candidate snapshot, Optional<ChangeFile> last) {
+    public boolean needsChanges(Candidate snapshot, Optional<ChangeFileName> last) {
         Candidate replayed = last.map(it -> snapshot.withChanges(it.last(), Optional.empty()))
                 .orElse(snapshot);
         return all.stream()
@@ -248,18 +248,18 @@ public final class DataRanking {
     }
 
     /** Sorts the newer data first. The group's tag orders the clusters that it knows, and the time of their last data orders the others. */
-    private int compare(DataVersion one, DataVersion other) {
+    private int compare(DataStateVersion one, DataStateVersion other) {
         if (one.cluster().isPresent() && one.cluster().equals(other.cluster()) && lastSeen.containsKey(one.cluster())) {
             return Long.compare(other.revision(), one.revision());
         }
-        return Comparator.<DataVersion>comparingInt(it -> it.successorsIn(inventory.tag()))
+        return Comparator.<DataStateVersion>comparingInt(it -> it.successorsIn(inventory.tag()))
                 .thenComparing(this::lastSeen, Comparator.reverseOrder())
                 .thenComparing(it -> it.cluster().toString())
-                .thenComparing(DataVersion::revision, Comparator.reverseOrder())
+                .thenComparing(DataStateVersion::revision, Comparator.reverseOrder())
                 .compare(one, other);
     }
 
-    private Instant lastSeen(DataVersion data) {
+    private Instant lastSeen(DataStateVersion data) {
         return data.cluster().isEmpty() ? data.at() : lastSeen.getOrDefault(data.cluster(), data.at());
     }
 

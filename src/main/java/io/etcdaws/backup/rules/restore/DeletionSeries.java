@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.FileVersion;
+import io.etcdaws.backup.rules.S3ObjectVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -19,16 +19,16 @@ public record DeletionSeries(Instant loss, Instant began, Instant ended) {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
 
     /** Returns the first series among the files that belongs to the same incident as the loss, or empty if there is none. */
-    public static Optional<DeletionSeries> near(Instant loss, List<FileVersion> files) {
+    public static Optional<DeletionSeries> near(Instant loss, List<S3ObjectVersion> files) {
         return endsNear(loss, files).min(Comparator.naturalOrder()).map(it -> new DeletionSeries(loss, it, it));
     }
 
-    private static Stream<Instant> endsNear(Instant loss, List<FileVersion> files) {
+    private static Stream<Instant> endsNear(Instant loss, List<S3ObjectVersion> files) {
         return files.stream().flatMap(it -> it.ended().stream()).filter(it -> SnapshotLoss.isOneIncident(it, loss));
     }
 
     /** Returns this series extended to earlier times, as far as the files were deleted or overwritten without a pause. */
-    public DeletionSeries extendedBy(List<FileVersion> files) {
+    public DeletionSeries extendedBy(List<S3ObjectVersion> files) {
         Instant first = endsNear(loss, files)
                 .filter(began::isAfter)
                 .sorted(Comparator.reverseOrder())
@@ -36,7 +36,7 @@ public record DeletionSeries(Instant loss, Instant began, Instant ended) {
         return new DeletionSeries(loss, first, ended);
     }
 
-    public boolean includes(FileVersion file) {
+    public boolean includes(S3ObjectVersion file) {
         return file.ended()
                 .filter(it -> !it.isBefore(began) && !it.isAfter(ended.plus(LONGEST_PAUSE)))
                 .isPresent();

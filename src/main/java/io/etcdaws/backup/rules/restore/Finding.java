@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.CheckResult;
@@ -44,7 +44,7 @@ public sealed interface Finding
             Optional<Instant> at,
             Optional<String> stop,
             boolean losesRecorded,
-            List<ChangeFile> suspect)
+            List<ChangeFileName> suspect)
             implements Finding {
         /** The snapshot with all of the changes, and with those before the first suspect one. */
         Stream<Candidate> replays() {
@@ -84,7 +84,7 @@ public sealed interface Finding
      */
     record Hidden(ClusterId cluster, Optional<SnapshotId> id, String why, boolean isError, Optional<String> dataUrl)
             implements Finding {
-        boolean mayBeLaterThan(DataVersion data, Optional<ClusterTag> tag) {
+        boolean mayBeLaterThan(DataStateVersion data, Optional<ClusterTag> tag) {
             return id.map(it -> data.mayBeOlderThan(it, tag)).orElseGet(() -> data.mayBeOlderThan(cluster, tag));
         }
     }
@@ -105,7 +105,7 @@ public sealed interface Finding
     record Skipped(String why) implements Finding {}
 
     /** The recorded changes show that a cluster has had this revision. */
-    record Recorded(DataVersion version) implements Finding {}
+    record Recorded(DataStateVersion version) implements Finding {}
 
     /** A member exists at an address that AWS does not list in the group. {@code revision} is empty if the member reports none. */
     record Outsider(ClusterId cluster, Address address, OptionalLong revision) implements Finding {}

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>Limit: a cluster that has left no file in the backup is not known to {@code --revision}. {@code --at} knows it only from the
  * group's tag, which a restore from a URL does not read.
  */
-record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst) {
+record FittingClusters(Inventory inventory, Comparator<DataStateVersion> newestFirst) {
     /**
      * Returns the clusters that the moment may mean, the likeliest first. The list is empty for the latest data, and for a revision that no cluster
      * can have had.
@@ -37,15 +37,15 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
      * counts only if it is known to have reached it.
      */
     private List<ClusterId> withRevision(long revision) {
-        List<DataVersion> known = versions().sorted(newestFirst).toList();
+        List<DataStateVersion> known = versions().sorted(newestFirst).toList();
         List<ClusterId> begun = known.stream()
                 .filter(it -> it.revision() <= revision || !RestoredRevision.isRaised(it.revision()))
                 .flatMap(it -> it.cluster().stream())
                 .distinct()
                 .toList();
-        Map<Optional<ClusterId>, DataVersion> newest = known.stream()
+        Map<Optional<ClusterId>, DataStateVersion> newest = known.stream()
                 .collect(Collectors.toMap(
-                        DataVersion::cluster,
+                        DataStateVersion::cluster,
                         it -> it,
                         (one, other) -> one.revision() >= other.revision() ? one : other));
         Stream<ClusterId> reached = begun.stream()
@@ -53,7 +53,7 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
                         || Objects.requireNonNull(newest.get(Optional.of(cluster)))
                                         .revision()
                                 >= revision);
-        Optional<DataVersion> likeliest = begun.stream().findFirst().map(it -> newest.get(Optional.of(it)));
+        Optional<DataStateVersion> likeliest = begun.stream().findFirst().map(it -> newest.get(Optional.of(it)));
         Stream<ClusterId> unknown = inventory
                 .all(Finding.Hidden.class)
                 .filter(hidden -> !newest.containsKey(Optional.of(hidden.cluster())))
@@ -68,17 +68,17 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
     private Stream<ClusterId> mayHaveServedAt(Moment moment) {
         ClusterId cluster = moment.cluster().orElseThrow();
         Instant time = moment.time().orElseThrow();
-        DataVersion last = snapshots()
+        DataStateVersion last = snapshots()
                 .filter(it -> it.isOf(cluster))
-                .max(Comparator.comparing(DataVersion::at))
+                .max(Comparator.comparing(DataStateVersion::at))
                 .orElseThrow();
         if (!last.at().isBefore(time)) {
             return Stream.empty();
         }
         Optional<ClusterTag> tag = inventory.tag();
-        Stream<DataVersion> saved = snapshots().filter(it -> it.at().isAfter(last.at()));
+        Stream<DataStateVersion> saved = snapshots().filter(it -> it.at().isAfter(last.at()));
         // The clock of a recorder may be behind, so only the tag shows that its cluster was earlier.
-        Stream<DataVersion> onlyRecorded = inventory
+        Stream<DataStateVersion> onlyRecorded = inventory
                 .all(Finding.Recorded.class)
                 .map(Finding.Recorded::version)
                 .filter(it ->
@@ -95,12 +95,12 @@ record FittingClusters(Inventory inventory, Comparator<DataVersion> newestFirst)
                 .flatMap(it -> it);
     }
 
-    private Stream<DataVersion> snapshots() {
+    private Stream<DataStateVersion> snapshots() {
         return inventory.all(Candidate.class).filter(Candidate::isStored).map(Candidate::version);
     }
 
     /** Returns the known revisions of all clusters. A node's data that has never had a write is left out, because nobody could mean its cluster. */
-    private Stream<DataVersion> versions() {
+    private Stream<DataStateVersion> versions() {
         return Stream.concat(
                 inventory
                         .candidates()

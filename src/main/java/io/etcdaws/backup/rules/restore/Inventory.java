@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -153,7 +153,7 @@ public final class Inventory {
 
     /** Returns the group's most recent cluster among the candidates. Files and snapshots of other groups do not count. */
     public Optional<ClusterId> newestCluster() {
-        return DataVersion.newestCluster(
+        return DataStateVersion.newestCluster(
                 candidates()
                         .filter(it -> it.kind() != Candidate.Kind.GIVEN)
                         .map(Candidate::version)

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.rules.DataVersion;
-import io.etcdaws.backup.rules.Provenance;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Loss.Need;
 import io.etcdaws.model.advice.Fix;
@@ -178,7 +178,7 @@ final class Losses {
         return laterRecording(data.version()).or(() -> laterTag(data.version()));
     }
 
-    private Optional<Loss> laterRecording(DataVersion data) {
+    private Optional<Loss> laterRecording(DataStateVersion data) {
         return inventory
                 .all(Finding.Recorded.class)
                 .map(Finding.Recorded::version)
@@ -197,7 +197,7 @@ final class Losses {
      * one that is forming may have. The tag does not say whether its cluster came after one of an earlier group of this name. The tag's list of
      * replaced clusters also has some that never existed.
      */
-    private Optional<Loss> laterTag(DataVersion data) {
+    private Optional<Loss> laterTag(DataStateVersion data) {
         return inventory
                 .tag()
                 .filter(it -> it.restore().isEmpty() && it.hasId())
@@ -272,7 +272,7 @@ final class Losses {
         Stream<Loss> suspect = suspectIn(data).stream()
                 .map(mark -> new Loss(
                         Need.CONFIRMATION,
-                        Provenance.describeSuspect(mark),
+                        SnapshotProvenance.describeSuspect(mark),
                         Fix.of("to replay them nevertheless, add " + RestoreCall.ACCEPT_LOSS)));
         Optional<Loss> end = Optional.empty();
         if (intent.until().isBeyond(data.version().revision())) {
@@ -293,7 +293,7 @@ final class Losses {
     }
 
     /** Returns the marks of suspect changes among the revisions that a replay adds. */
-    List<ChangeFile> suspectIn(Candidate data) {
+    List<ChangeFileName> suspectIn(Candidate data) {
         if (data.kind() != Kind.CHANGES) {
             return List.of();
         }

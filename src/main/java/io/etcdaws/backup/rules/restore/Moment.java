@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Names the point in a cluster's history that an operator asks for: a time, a revision, or neither for the latest data. A time selects data only
- * after {@code MomentProof} has found its revision.
+ * after {@code RevisionAtTimeRules} has found its revision.
  *
  * @param cluster the cluster that served at the time, or that the operator has named with the revision
  * @param later the snapshots that were saved after the time. One with the same revision may have other users
@@ -21,7 +21,7 @@ public record Moment(
         Optional<Instant> time,
         OptionalLong revision,
         Optional<ClusterId> cluster,
-        Set<DataVersion> later,
+        Set<DataStateVersion> later,
         boolean exact) {
 
     public static final Moment LATEST = new Moment(Optional.empty(), OptionalLong.empty());
@@ -48,11 +48,11 @@ public record Moment(
     }
 
     /** Returns the moment that advice uses for the data. It names the cluster, because another cluster with the same revision may appear later. */
-    public static Moment of(DataVersion data) {
+    public static Moment of(DataStateVersion data) {
         return new Moment(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), true);
     }
 
-    public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataVersion> later) {
+    public static Moment proven(Instant time, ClusterId cluster, long revision, Set<DataStateVersion> later) {
         return new Moment(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true);
     }
 
@@ -87,7 +87,7 @@ public record Moment(
         return reached < revision.orElse(0);
     }
 
-    boolean includes(DataVersion data) {
+    boolean includes(DataStateVersion data) {
         return includesKeysOf(data) && !later.contains(data);
     }
 
@@ -96,7 +96,7 @@ public record Moment(
         return data.kind() == Candidate.Kind.CHANGES ? includesKeysOf(data.version()) : includes(data.version());
     }
 
-    private boolean includesKeysOf(DataVersion data) {
+    private boolean includesKeysOf(DataStateVersion data) {
         return (time.isEmpty() || revision.isPresent())
                 && includes(data.revision())
                 && cluster.stream().allMatch(data::isOf);

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.backup.rules.restore.Loss.Need;
 import io.etcdaws.model.advice.Fix;
@@ -154,12 +154,12 @@ record RefusalWriter(Choice choice, DataRanking ranking, Losses losses) {
                 inventory.group().isEmpty()
                         ? OwnCommand.listSnapshotsFrom(inventory.location().orElseThrow())
                         : OwnCommand.LIST_SNAPSHOTS);
-        Optional<DataVersion> oldest = inventory
+        Optional<DataStateVersion> oldest = inventory
                 .all(Candidate.class)
                 .filter(it -> it.kind() == Kind.SNAPSHOT
                         && ranking.fitting().stream().limit(1).allMatch(it.version()::isOf))
                 .map(Candidate::version)
-                .min(Comparator.comparing(DataVersion::at));
+                .min(Comparator.comparing(DataStateVersion::at));
         boolean hasSnapshots = inventory.all(Candidate.class).anyMatch(Candidate::isStored);
         Problem problem;
         if (until.cluster().isPresent()

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.FileVersion;
+import io.etcdaws.backup.rules.S3ObjectVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ public final class SnapshotLoss {
      * @param files all versions of the descriptions and the data of a group's snapshots
      * @param saved when descriptions were written
      */
-    public static Optional<Instant> began(List<FileVersion> files, List<Instant> saved) {
+    public static Optional<Instant> began(List<S3ObjectVersion> files, List<Instant> saved) {
         List<Instant> times = saved.stream().distinct().sorted().toList();
         return files.stream()
                 .flatMap(file -> file.ended().filter(end -> !mayBePruned(file, end, times)).stream())
@@ -35,7 +35,7 @@ public final class SnapshotLoss {
     }
 
     /** Returns whether pruning may have deleted the file. That requires two later descriptions, because the first may be the file's own. */
-    private static boolean mayBePruned(FileVersion file, Instant end, List<Instant> saved) {
+    private static boolean mayBePruned(S3ObjectVersion file, Instant end, List<Instant> saved) {
         return !file.overwritten()
                 && file.written().plus(TOO_YOUNG_TO_PRUNE).isBefore(end)
                 && saved.stream()

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +19,7 @@ public final class SnapshotsOnly {
     private static final Duration TO_BEGIN = Duration.ofSeconds(3);
 
     /** Describes a snapshot that has no write from after {@code readBy}. A snapshot that is not usable only shows that its cluster still existed. */
-    public record Saved(DataVersion version, Instant readBy, boolean usable) {
+    public record Saved(DataStateVersion version, Instant readBy, boolean usable) {
 
         private boolean isBefore(Instant time) {
             // Whoever gives the very time of a snapshot means that snapshot.
@@ -38,19 +38,19 @@ public final class SnapshotsOnly {
      */
     public static Optional<Moment> momentOf(
             Instant time, List<Saved> snapshots, Map<ClusterId, Instant> recordedSince) {
-        List<DataVersion> before = snapshots.stream()
+        List<DataStateVersion> before = snapshots.stream()
                 .filter(it -> it.usable() && it.isBefore(time))
                 .map(Saved::version)
                 .toList();
-        Set<DataVersion> later = snapshots.stream()
+        Set<DataStateVersion> later = snapshots.stream()
                 .filter(it -> !it.isBefore(time))
                 .map(Saved::version)
                 .collect(Collectors.toSet());
-        return DataVersion.newestCluster(before, Optional.empty())
+        return DataStateVersion.newestCluster(before, Optional.empty())
                 .filter(cluster -> !recordedSince.containsKey(cluster))
                 .flatMap(cluster -> before.stream()
                         .filter(it -> it.isOf(cluster))
-                        .max(Comparator.comparingLong(DataVersion::revision).thenComparing(DataVersion::at)))
+                        .max(Comparator.comparingLong(DataStateVersion::revision).thenComparing(DataStateVersion::at)))
                 .filter(last -> later.stream().anyMatch(it -> showsSameCluster(it, last, time, recordedSince))
                         || !mayBeFollowedByRecording(last, later, recordedSince))
                 .map(last ->
@@ -62,7 +62,7 @@ public final class SnapshotsOnly {
      * between the two snapshots, a clock was wrong.
      */
     private static boolean showsSameCluster(
-            DataVersion later, DataVersion last, Instant time, Map<ClusterId, Instant> recordedSince) {
+            DataStateVersion later, DataStateVersion last, Instant time, Map<ClusterId, Instant> recordedSince) {
         return later.cluster().equals(last.cluster())
                 && !later.at().isBefore(time)
                 && recordedSince.values().stream().noneMatch(it -> it.isAfter(last.at()) && it.isBefore(later.at()));
@@ -73,7 +73,7 @@ public final class SnapshotsOnly {
      * whose clock may be behind, so its later snapshots count, too.
      */
     private static boolean mayBeFollowedByRecording(
-            DataVersion last, Set<DataVersion> later, Map<ClusterId, Instant> recordedSince) {
+            DataStateVersion last, Set<DataStateVersion> later, Map<ClusterId, Instant> recordedSince) {
         return recordedSince.values().stream().anyMatch(last.at()::isBefore)
                 || later.stream().flatMap(it -> it.cluster().stream()).anyMatch(recordedSince::containsKey);
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.stages;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Moment;
 import io.etcdaws.backup.rules.restore.RestoreCall;
 import io.etcdaws.backup.rules.restore.Terms;
@@ -279,7 +279,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
      * @param old the data that was set aside, which may have taken writes until its etcd was stopped
      */
     public NextStep next(
-            RestoreRecord record, Claim claim, Optional<DataVersion> old, Answers answers, Observation seen) {
+            RestoreRecord record, Claim claim, Optional<DataStateVersion> old, Answers answers, Observation seen) {
         Restoring.Start start = answers.start();
         String instances = String.join(", ", start.instances());
         boolean givesUp = Terms.unattended(call).giveUpUnseenWrites();
@@ -303,7 +303,7 @@ public record Course(RestoreCall call, RequestedData request, Duration timeout) 
         };
     }
 
-    private static boolean isNewerThanShown(DataVersion old, RestoreRecord record, Claim claim) {
+    private static boolean isNewerThanShown(DataStateVersion old, RestoreRecord record, Claim claim) {
         return limits(record, claim).anyMatch(limit -> old.isOf(limit.cluster()) && limit.isExceededBy(old.revision()));
     }
 

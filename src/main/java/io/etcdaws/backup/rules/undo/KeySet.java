@@ -4,10 +4,10 @@ import java.util.List;
 
 /** Some of etcd's keys. */
 public interface KeySet {
-    boolean contains(Key key);
+    boolean contains(EtcdKey key);
 
     /** Ranges that contain all keys of the set, and perhaps others. They are sorted, and do not overlap. */
-    List<Selection.Range> ranges();
+    List<KeySelection.Range> ranges();
 
     /** How a command line names them. */
     List<String> words();

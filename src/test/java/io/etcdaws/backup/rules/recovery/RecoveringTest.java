@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate;
 import io.etcdaws.backup.rules.restore.Choice;
 import io.etcdaws.backup.rules.restore.Finding;
@@ -636,7 +636,7 @@ class RecoveringTest {
                 "snapshot",
                 "snapshot",
                 Candidate.Kind.SNAPSHOT,
-                new DataVersion(Optional.of(CLUSTER), revision, T0),
+                new DataStateVersion(Optional.of(CLUSTER), revision, T0),
                 members.stream().map(Candidate.KnownMember::of).toList()));
     }
 

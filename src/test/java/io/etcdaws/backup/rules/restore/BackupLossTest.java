@@ -3,7 +3,7 @@ package io.etcdaws.backup.rules.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.List;
@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupLossTest {
 
-    private static Optional<DataVersion> at(long revision) {
-        return Optional.of(new DataVersion(Optional.of(Samples.CLUSTER), revision, Samples.T0))
+    private static Optional<DataStateVersion> at(long revision) {
+        return Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), revision, Samples.T0))
                 .filter(it -> revision > 0);
     }
 
@@ -72,7 +72,7 @@ class BackupLossTest {
     @ParameterizedTest
     @CsvSource({"latest, false", "c1/2026-01-01T000000Z, true"})
     void theAdviceToReadAnEarlierBackupRepeatsReplaceOnlyForOlderData(String source, boolean repeats) {
-        Optional<DataVersion> lost = Optional.of(new DataVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
+        Optional<DataStateVersion> lost = Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
         BackupLoss loss = new BackupLoss("etcd", state(0, 9), state(0, 9), Optional.empty(), lost, lost);
         RestoreCall call = RestoreCall.of(source).replacing(true);
 

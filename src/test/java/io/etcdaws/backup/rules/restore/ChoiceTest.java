@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.Advised;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.Candidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -98,11 +98,11 @@ class ChoiceTest {
     }
 
     private void recorded(long cluster, long revision, Instant at) {
-        findings.add(new Finding.Recorded(new DataVersion(Optional.of(new ClusterId(cluster)), revision, at)));
+        findings.add(new Finding.Recorded(new DataStateVersion(Optional.of(new ClusterId(cluster)), revision, at)));
     }
 
     private Candidate stored(Kind kind, long cluster, long revision) {
-        DataVersion version = new DataVersion(
+        DataStateVersion version = new DataStateVersion(
                 Optional.of(new ClusterId(cluster)), revision, T0.minusSeconds(100 - candidates.size()));
         List<Candidate.KnownMember> members =
                 MEMBERS.stream().map(Candidate.KnownMember::of).toList();
@@ -347,7 +347,7 @@ class ChoiceTest {
     @Test
     void aReplayIsNotMistakenForALaterSnapshotWithTheSameRevisionAndTime() {
         Candidate base = snapshot(9);
-        DataVersion later = snapshot(26).version();
+        DataStateVersion later = snapshot(26).version();
         Candidate replayed = continued(base, 26, later.at());
         until = Moment.proven(later.at().minusMillis(1), CLUSTER, 26, Set.of(later));
 
@@ -398,7 +398,7 @@ class ChoiceTest {
     }
 
     private Candidate onlySnapshotWithMember(String name, String host) {
-        DataVersion version = new DataVersion(Optional.of(CLUSTER), 10, T0);
+        DataStateVersion version = new DataStateVersion(Optional.of(CLUSTER), 10, T0);
         candidates.clear();
         candidates.add(new Candidate(
                 "s10", "s10", Kind.SNAPSHOT, version, List.of(new Candidate.KnownMember(name, new Address(host)))));
@@ -453,7 +453,7 @@ class ChoiceTest {
 
     @Test
     void doesNotWaitForAnOldClusterInANewGroup() {
-        Candidate file = new Candidate("file", "file", Kind.GIVEN, new DataVersion(Optional.empty(), 5, T0), List.of());
+        Candidate file = new Candidate("file", "file", Kind.GIVEN, new DataStateVersion(Optional.empty(), 5, T0), List.of());
         nodes.putAll(Map.of(2, STOPPED, 3, STOPPED));
         assertTrue(choice().mayRecover(file, seen()));
 

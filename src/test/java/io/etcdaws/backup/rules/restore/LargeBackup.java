@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
@@ -40,7 +40,7 @@ public final class LargeBackup {
                                     id.toString(),
                                     id.toString(),
                                     its.equals("suspect") ? Candidate.Kind.SUSPECT : Candidate.Kind.SNAPSHOT,
-                                    new DataVersion(Optional.of(id.cluster()), 10L * number, id.at()),
+                                    new DataStateVersion(Optional.of(id.cluster()), 10L * number, id.at()),
                                     List.of()));
             if (its.equals("missing")) {
                 findings.add(

@@ -2,10 +2,10 @@ package io.etcdaws.backup.rules.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.Backup;
-import io.etcdaws.backup.BackupInventory;
-import io.etcdaws.backup.rules.ChangeFile;
-import io.etcdaws.backup.snapshot.Snapshots;
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.ClusterId;
@@ -37,7 +37,7 @@ class OrphanedSnapshotsTest {
     }
 
     private Optional<String> advice(Optional<ClusterId> serving, Optional<ClusterTag> tag) throws IOException {
-        return new BackupInventory(new Backup(Snapshots.of(store, "etcd")))
+        return new BackupInventoryBuilder(new BackupReader(SnapshotRepository.of(store, "etcd")))
                 .orphaned(serving, tag, NOW)
                 .map(it -> it.command().line());
     }
@@ -79,7 +79,7 @@ class OrphanedSnapshotsTest {
         for (long first : List.of(2, 52, 202)) {
             store.changes(
                     ClusterId.parseHex("a1"),
-                    new ChangeFile(first, first + 49, NOW.minusSeconds(1000 - first), 0, false));
+                    new ChangeFileName(first, first + 49, NOW.minusSeconds(1000 - first), 0, false));
         }
 
         assertEquals(

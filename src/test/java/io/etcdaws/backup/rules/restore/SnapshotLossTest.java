@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.rules.FileVersion;
+import io.etcdaws.backup.rules.S3ObjectVersion;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +17,8 @@ class SnapshotLossTest {
         return Instant.EPOCH.plusSeconds(60L * number);
     }
 
-    private static FileVersion file(int written, int ended, boolean overwritten) {
-        return new FileVersion("name", "id", minute(written), Optional.of(minute(ended)), overwritten, 1, "etag");
+    private static S3ObjectVersion file(int written, int ended, boolean overwritten) {
+        return new S3ObjectVersion("name", "id", minute(written), Optional.of(minute(ended)), overwritten, 1, "etag");
     }
 
     @ParameterizedTest

@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.rules.DataVersion;
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +53,7 @@ class SnapshotsOnlyTest {
     }
 
     private static SnapshotsOnly.Saved saved(long begins, long ends) {
-        DataVersion version = new DataVersion(Optional.of(OLD), begins + 1, START.plusSeconds(begins));
+        DataStateVersion version = new DataStateVersion(Optional.of(OLD), begins + 1, START.plusSeconds(begins));
         return new SnapshotsOnly.Saved(version, START.plusSeconds(ends), true);
     }
 }

@@ -1,0 +1,328 @@
+package io.etcdaws.backup;
+
+import io.etcdaws.backup.changes.ChangeFileListener;
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.SnapshotsOnly;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotDescriptionRebuilder;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
+import io.etcdaws.platform.files.ScratchCopy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the backup of one group: what it has, what it lacks, and how a moment is reached. It reads the catalog once, so all steps of a
+ * command see the same snapshots. It blocks, and is for one thread at a time.
+ */
+public final class BackupReader {
+    private final SnapshotRepository snapshots;
+    private final Function<String, Progress> progress;
+    private Set<SnapshotId> dataFiles = Set.of();
+    private @Nullable SnapshotCatalog catalog;
+
+    public BackupReader(SnapshotRepository snapshots) {
+        this(snapshots, Progress::new);
+    }
+
+    /** For a command, which shows how far it has read. */
+    public BackupReader(SnapshotRepository snapshots, Function<String, Progress> progress) {
+        this.snapshots = snapshots;
+        this.progress = progress;
+    }
+
+    // What it has.
+
+    /** The files themselves, for a caller that knows which one it needs. */
+    public SnapshotRepository files() {
+        return snapshots;
+    }
+
+    public SnapshotCatalog catalog() throws IOException {
+        if (catalog == null) {
+            Progress step = progress.apply(SnapshotRepository.READING_CATALOG);
+            catalog = step.during(() -> readCatalog(step));
+        }
+        return catalog;
+    }
+
+    /** A description is written after its data. In this order, a snapshot that is just being saved seldom looks incomplete. */
+    private SnapshotCatalog readCatalog(Progress step) throws IOException {
+        dataFiles = snapshots.dataFiles();
+        SnapshotCatalog read = snapshots.catalog(step);
+        if (!read.readable().stream().allMatch(it -> dataFiles.contains(it.id()))) {
+            dataFiles = snapshots.dataFiles();
+        }
+        return read;
+    }
+
+    /** Whether the data file of a snapshot in the catalog is there. In a copy, it can arrive hours after the description. */
+    public boolean hasDataOf(Snapshot snapshot) {
+        return dataFiles.contains(snapshot.id());
+    }
+
+    /** The snapshots of a cluster that can be read and are not suspect, the newest first. */
+    public List<Snapshot> trusted(ClusterId cluster) throws IOException {
+        return catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(cluster) && !it.isSuspect())
+                .toList();
+    }
+
+    /** One snapshot with its mark, if it has one. A store may hand it out although it cannot list the others. */
+    public Optional<Snapshot> find(SnapshotId id) throws IOException {
+        try {
+            Optional<Snapshot> listed = catalog().readable().stream()
+                    .filter(it -> it.id().equals(id))
+                    .findFirst();
+            if (listed.isPresent()) {
+                return listed;
+            }
+        } catch (IOException e) {
+            // The snapshot itself tells whether the store answers.
+        }
+        return snapshots.find(id);
+    }
+
+    public ChangeFileDirectory changesOf(ClusterId cluster) {
+        return snapshots.changesOf(cluster);
+    }
+
+    /** Finds the last file with changes that some data lacks. The search begins at the latest snapshot, so it lists few files. */
+    public Optional<ChangeFileName> lastChangesAfter(DataStateVersion data) throws IOException {
+        if (data.cluster().isEmpty()) {
+            return Optional.empty();
+        }
+        ChangeFileDirectory changes = changesOf(data.cluster().get());
+        long start = catalog().readable().stream()
+                .filter(it -> it.version().cluster().equals(data.cluster()))
+                .mapToLong(it -> it.revision() - 1)
+                .reduce(data.revision(), Math::max);
+        Optional<ChangeFileName> last = changes.lastAfter(start, any -> true);
+        return last.isPresent() || start == data.revision() ? last : changes.lastAfter(data.revision(), any -> true);
+    }
+
+    // What it lacks.
+
+    /** The snapshots that have data, but no description. */
+    List<SnapshotId> undescribed() throws IOException {
+        SnapshotCatalog all = catalog();
+        Set<SnapshotId> ids = new HashSet<>(dataFiles);
+        all.readable().forEach(it -> ids.remove(it.id()));
+        all.unreadable().forEach(it -> ids.remove(it.id()));
+        return ids.stream().sorted(Comparator.comparing(SnapshotId::toString)).toList();
+    }
+
+    Optional<String> urlOfData(SnapshotId id) {
+        return Optional.of(id).filter(dataFiles::contains).map(snapshots::urlOfData);
+    }
+
+    /**
+     * Makes a description from the data of {@link #newestUndescribed}. That snapshot may be suspect although it has no mark.
+     *
+     * @param scratch where the data is unpacked for a moment
+     * @param room the most bytes that fit there
+     */
+    public Snapshot recover(SnapshotId id, Path scratch, long room) throws IOException {
+        return SnapshotDescriptionRebuilder.recover(snapshots, id, scratch, room);
+    }
+
+    /** The newest snapshot, if it lacks its description. */
+    public Optional<SnapshotId> newestUndescribed() throws IOException {
+        List<Snapshot> whole = catalog().readable().stream()
+                .filter(it -> !it.isSuspect() && !it.beforeRestore() && hasDataOf(it))
+                .toList();
+        return undescribed().stream()
+                .max(Comparator.comparing(SnapshotId::at))
+                .filter(id -> whole.stream().allMatch(it -> it.id().at().isBefore(id.at())));
+    }
+
+    /** A warning for each snapshot that has only one of its two files. */
+    public List<String> incomplete() throws IOException {
+        SnapshotCatalog all = catalog();
+        return Stream.concat(
+                        undescribed().stream()
+                                .map(
+                                        id -> "Snapshot " + id
+                                                + " has no description, or is still being saved. restore and export offer its data if no other leads as far"),
+                        all.readable().stream()
+                                .filter(it -> !hasDataOf(it))
+                                .map(it -> "Snapshot " + it.id()
+                                        + " cannot be restored, because its data file is missing"))
+                .toList();
+    }
+
+    /** A warning if the group has snapshots but no changes, as in a copy of its directory alone. */
+    public Optional<String> absentChanges() {
+        try {
+            if (!snapshots.recordedClusters().isEmpty() || !snapshots.group().exists()) {
+                return Optional.empty();
+            }
+        } catch (IOException e) {
+            return Optional.empty(); // The failure is reported when the files are read.
+        }
+        return Optional.of(
+                "This backup has no recorded changes, so only its snapshots are used. If it is a copy of LOCATION/GROUP,"
+                        + " also copy LOCATION/@changes/GROUP to " + snapshots.placeOfChanges());
+    }
+
+    // How a moment is reached.
+
+    /** Finds the revisions of times in one cluster. A quorum has confirmed the present revision since {@code now}. */
+    public RevisionAtTimeFinder finder(ClusterId cluster, Instant now, Optional<Long> present) throws IOException {
+        return new RevisionAtTimeFinder(
+                snapshots, trusted(cluster), now, present.map(it -> new Confirmed(cluster, it)), false);
+    }
+
+    /**
+     * Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary.
+     * A refusal has the commands for the nearest proven moments.
+     */
+    public Moment resolve(
+            Moment typed,
+            Instant now,
+            Optional<Confirmed> serving,
+            Consumer<String> progress,
+            Function<Moment, ShellCommand> commandFor)
+            throws IOException, CommandFailed {
+        if (typed.time().isPresent()) {
+            return prove(
+                    typed.time().get(),
+                    new RevisionAtTimeFinder(snapshots, catalog().readable(), now, serving, true),
+                    progress,
+                    commandFor);
+        }
+        long revision = typed.revision().orElse(Long.MAX_VALUE);
+        if (serving.isPresent()
+                && revision <= serving.get().revision()
+                && typed.cluster().stream().allMatch(serving.get().cluster()::equals)) {
+            try {
+                RevisionAtTimeFinder.awaitRecorded(changesOf(serving.get().cluster()), revision, progress);
+            } catch (IOException e) {
+                // The failure is reported when the changes are fetched.
+            }
+        }
+        return typed;
+    }
+
+    private Moment prove(
+            Instant time, RevisionAtTimeFinder finder, Consumer<String> progress, Function<Moment, ShellCommand> commandFor)
+            throws IOException, CommandFailed {
+
+        Optional<Moment> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
+        try {
+            return finder.prove(
+                    time, ofSnapshot.isPresent() ? Duration.ZERO : RevisionAtTimeFinder.FOR_THE_RECORDER, progress);
+        } catch (RevisionAtTimeFinder.Unproven e) {
+            if (ofSnapshot.isPresent()) {
+                return ofSnapshot.get();
+            }
+            boolean tooEarly = catalog().problem().isEmpty()
+                    && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
+            throw new CommandFailed(
+                    tooEarly ? ExitCode.CONFIGURATION : ExitCode.REFUSED,
+                    Wording.of(e.getMessage()
+                                    + catalog()
+                                            .problem()
+                                            .map(it -> ". Note that etcd-aws " + it.getMessage())
+                                            .orElse(""))
+                            .plus(Unchanged.SENTENCE),
+                    e.nearest().stream()
+                            .map(it -> Fix.of(
+                                    "if you mean the state " + it.side() + " that time in cluster "
+                                            + it.moment().cluster().orElseThrow() + ", run",
+                                    commandFor.apply(it.moment())))
+                            .reduce(Fix.NONE, Fix::then));
+        }
+    }
+
+    private Optional<Moment> withoutChanges(Instant time) throws IOException {
+        List<SnapshotsOnly.Saved> saved = catalog().readable().stream()
+                .map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy(), !it.isSuspect() && !it.beforeRestore()))
+                .toList();
+        Map<ClusterId, Instant> recordedSince = new HashMap<>();
+        try {
+            for (ClusterId cluster : snapshots.recordedClusters()) {
+                changesOf(cluster).first().ifPresent(file -> recordedSince.put(cluster, file.at()));
+            }
+        } catch (IOException e) {
+            return Optional.empty(); // Changes may exist, so the time needs a proof.
+        }
+        return SnapshotsOnly.momentOf(time, saved, recordedSince);
+    }
+
+    /** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
+    public FetchedChanges fetchChanges(ClusterId cluster, long after, Moment until, long horizon, Path directory)
+            throws IOException {
+        Progress step = readingChanges(after, until.revision());
+        return step.during(
+                () -> FetchedChanges.from(changesOf(cluster), after, until, horizon, directory, step::advance));
+    }
+
+    /**
+     * Passes on the changes after a revision as their files arrive, see {@link FetchedChanges#passOn}.
+     *
+     * @param present the cluster's revision, if it is known. It shows how many changes are left
+     */
+    public FetchedChanges passOnChanges(
+            ClusterId cluster, long after, long last, OptionalLong present, Path directory, ChangeFileListener listener)
+            throws IOException {
+        Progress step = readingChanges(after, OptionalLong.of(Math.min(last, present.orElse(last))));
+        return step.during(() -> FetchedChanges.passOn(
+                changesOf(cluster), after, Moment.atRevision(last), directory, listener, step::advance));
+    }
+
+    private Progress readingChanges(long after, OptionalLong last) {
+        return progress.apply("Reading the recorded changes")
+                .counting(
+                        "revisions",
+                        last.stream()
+                                .filter(it -> it < Long.MAX_VALUE)
+                                .map(it -> Math.max(0, it - after))
+                                .findAny());
+    }
+
+    /** Unpacks a snapshot into a new file, and checks it. */
+    public Path fetch(Snapshot snapshot, Path file) throws IOException {
+        try (InputStream opened = snapshots.open(snapshot);
+                InputStream data =
+                        progress.apply("Reading " + snapshot.id()).reading(opened, OptionalLong.of(snapshot.size()))) {
+            ScratchCopy.write(data, file);
+        }
+        return file;
+    }
+
+    @Override
+    public String toString() {
+        return snapshots.toString();
+    }
+}

@@ -1,0 +1,223 @@
+package io.etcdaws.backup.changes;
+
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.store.FetchBudget;
+import io.etcdaws.backup.store.OrderedParallelFetch;
+import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.files.ScratchCopy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the files of changes from a revision on. It takes another file that has the same changes as a damaged one, but never skips a revision. */
+final class ChangeFileFetcher implements AutoCloseable {
+    /** The directory may be on etcd's disk. */
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
+    /** Gets each file that was checked, and leads from one revision to a later one. */
+    interface Receiver {
+        void checked(FetchedChanges.Copy copy, long from, long to) throws IOException;
+    }
+
+    private record Download(FetchedChanges.Copy copy, Optional<IOException> failure) {}
+
+    private final ChangeFileDirectory files;
+    private final long after;
+    private final Moment until;
+    private final long horizon;
+    private final Path directory;
+    private final Receiver receiver;
+    private final OrderedParallelFetch<Download> downloads;
+    private @Nullable FileStore disk;
+    private long requested;
+    private long bytes;
+    private Reach reach;
+    private Optional<FetchedChanges.Stop> stop = Optional.empty();
+
+    ChangeFileFetcher(ChangeFileDirectory files, long after, Moment until, long horizon, Path directory, Receiver receiver) {
+        this.files = files;
+        this.after = after;
+        this.until = until;
+        this.horizon = horizon;
+        this.directory = directory;
+        this.receiver = receiver;
+        this.downloads = new OrderedParallelFetch<>(files.fetchBudget());
+        this.requested = after;
+        this.reach = new Reach(after, Optional.empty(), Optional.empty());
+    }
+
+    /** The result has the copies that the receiver has put into that list. */
+    FetchedChanges run(List<FetchedChanges.Copy> kept) throws IOException {
+        files.visitAfter(after, this::visit);
+        checkAll();
+        return new FetchedChanges(
+                files.cluster(),
+                List.copyOf(kept),
+                after,
+                reach.revision,
+                reach.at,
+                bytes,
+                reach.hash,
+                reach.isComplete() ? Optional.empty() : stop);
+    }
+
+    private boolean visit(ChangeFileName file) throws IOException {
+        if (!file.continues(requested) || requested >= until.revision().orElse(Long.MAX_VALUE)) {
+            // It is needed after all if one before it is damaged.
+            checkAll();
+        }
+        if (reach.isComplete()) {
+            return false;
+        }
+        if (file.continues(requested)) {
+            while (!downloads.tryAdd(FetchBudget.SMALL_BYTES, () -> download(file))) {
+                checkNext();
+            }
+            requested = file.last();
+            if (stop.isPresent()) {
+                // Unless this file or one before it mends the hole, the files behind it are of no use.
+                checkAll();
+            }
+        } else if (file.last() > reach.revision) {
+            noteHoleBefore(file);
+        }
+        return !reach.isComplete();
+    }
+
+    private Download download(ChangeFileName file) {
+        FetchedChanges.Copy copy = new FetchedChanges.Copy(file, directory.resolve(file.toString()));
+        try {
+            if (freeBytes() < SPARE_BYTES) {
+                throw new MachineException("the disk of " + directory + " is almost full");
+            }
+            try (InputStream content = files.open(file)) {
+                ScratchCopy.write(content, copy.path());
+            }
+            return new Download(copy, Optional.empty());
+        } catch (IOException e) {
+            return new Download(copy, Optional.of(e));
+        }
+    }
+
+    private synchronized long freeBytes() throws MachineException {
+        try {
+            if (disk == null) {
+                disk = Files.getFileStore(directory);
+            }
+            return disk.getUsableSpace();
+        } catch (IOException e) {
+            throw new MachineException("cannot read the free space of " + directory, e);
+        }
+    }
+
+    private void checkAll() throws IOException {
+        while (!downloads.isEmpty()) {
+            checkNext();
+        }
+        requested = reach.revision;
+    }
+
+    private void checkNext() throws IOException {
+        Download next = downloads.next();
+        if (!reach.isComplete() && next.copy().file().continues(reach.revision)) {
+            check(next);
+        }
+    }
+
+    /** A failure of this machine ends the fetch, because it does not show how far the backup leads. */
+    private void check(Download download) throws IOException {
+        ChangeFileName file = download.copy().file();
+        Path copy = download.copy().path();
+        if (download.failure().isPresent()) {
+            IOException failure = download.failure().get();
+            if (failure instanceof MachineException) {
+                throw failure;
+            }
+            stop = Optional.of(new FetchedChanges.Stop(
+                    "cannot read " + files + file + ": " + FileErrors.reason(failure), true, download.failure()));
+            return;
+        }
+        Reach before = reach;
+        Reach further = new Reach(reach.revision, reach.at, reach.hash);
+        try (InputStream content = Files.newInputStream(copy)) {
+            ChangeFileReader.read(content, files.cluster(), file, further);
+        } catch (ChangeFileReader.Unreadable e) {
+            stop = Optional.of(new FetchedChanges.Stop(files.toString() + file + " " + e.getMessage(), true));
+            return;
+        } catch (IOException e) {
+            throw new MachineException("cannot read " + copy, e);
+        }
+        reach = further;
+        stop = Optional.empty();
+        receiver.checked(download.copy(), before.revision, further.revision);
+    }
+
+    private void noteHoleBefore(ChangeFileName file) throws IOException {
+        long next = reach.revision + 1;
+        if (stop.isPresent()) {
+            return;
+        }
+        if (file.gap() && file.first() <= next) {
+            String why =
+                    "revisions " + next + " to " + file.last() + " were not recorded, because " + files.reasonOf(file);
+            stop = Optional.of(new FetchedChanges.Stop(why, false));
+        } else if (file.last() < horizon) {
+            String why = "the file with revisions " + next + " to " + (file.first() - 1) + " is missing in " + files;
+            stop = Optional.of(new FetchedChanges.Stop(why, true));
+        }
+    }
+
+    /** Ends the downloads that are under way, so that the caller can delete the directory. */
+    @Override
+    public void close() {
+        downloads.close();
+    }
+
+    /** How far the files lead towards the moment. */
+    private final class Reach implements ChangeFileListener {
+        private long revision;
+        private Optional<Instant> at;
+        private Optional<RecordedKeyHash> hash;
+
+        Reach(long revision, Optional<Instant> at, Optional<RecordedKeyHash> hash) {
+            this.revision = revision;
+            this.at = at;
+            this.hash = hash;
+        }
+
+        boolean isComplete() {
+            return !until.includes(revision + 1);
+        }
+
+        @Override
+        public void revisionBegins(long next, Instant seenAt) {
+            if (next > revision && until.includes(next)) {
+                revision = next;
+                at = Optional.of(seenAt);
+            }
+        }
+
+        @Override
+        public void changed(KeyChange change) {
+            bytes += change.key().size() + change.value().size();
+        }
+
+        @Override
+        public void hashed(RecordedKeyHash recorded) {
+            if (hash.map(RecordedKeyHash::revision).orElse(after) < recorded.revision()
+                    && recorded.revision() <= revision) {
+                hash = Optional.of(recorded);
+            }
+        }
+    }
+}

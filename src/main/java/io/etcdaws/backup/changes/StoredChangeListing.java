@@ -1,0 +1,84 @@
+package io.etcdaws.backup.changes;
+
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.RecordedRevisions;
+import io.etcdaws.backup.rules.RestorableRanges;
+import io.etcdaws.backup.rules.SnapshotPosition;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the store had of one cluster when it was last read. It does not change once it is built. */
+public final class StoredChangeListing {
+    public static final StoredChangeListing NONE = new StoredChangeListing(Map.of(), new RecordedRevisions());
+
+    private final Map<SnapshotId, SnapshotPosition> points;
+    private final RecordedRevisions recorded;
+
+    private StoredChangeListing(Map<SnapshotId, SnapshotPosition> points, RecordedRevisions recorded) {
+        this.points = points;
+        this.recorded = recorded;
+    }
+
+    /** Reads only what follows a snapshot, so the number of requests does not grow with the retention. Blocks. */
+    public static StoredChangeListing since(SnapshotPosition snapshot, SnapshotRepository snapshots) throws IOException {
+        RecordedRevisions later = new RecordedRevisions();
+        snapshots.changesOf(snapshot.id().cluster()).visitAfter(snapshot.revision(), file -> {
+            later.add(file);
+            return true;
+        });
+        return new StoredChangeListing(Map.of(snapshot.id(), snapshot), later);
+    }
+
+    /** Reads only the descriptions and the names of files that are new. Blocks. */
+    public StoredChangeListing update(SnapshotRepository snapshots, ClusterId cluster) throws IOException {
+        Map<SnapshotId, SnapshotPosition> listed = new HashMap<>();
+        List<SnapshotId> unknown = new ArrayList<>();
+        snapshots
+                .unmarked()
+                .filter(id -> id.cluster().equals(cluster))
+                .forEach(id -> Optional.ofNullable(points.get(id))
+                        .ifPresentOrElse(point -> listed.put(id, point), () -> unknown.add(id)));
+        snapshots.visitReadable(unknown, snapshot -> {
+            if (!snapshot.isSuspect()) {
+                listed.put(snapshot.id(), snapshot.point());
+            }
+        });
+        RecordedRevisions more = recorded.copy();
+        ChangeFileDirectory files = snapshots.changesOf(cluster);
+        ChangeFileDirectory.Listing listing = recorded.isEmpty() ? files::visitAfter : files::visitRecentAfter;
+        listing.visitAfter(recorded.last(), file -> {
+            more.add(file);
+            return true;
+        });
+        return new StoredChangeListing(listed, more);
+    }
+
+    /** How many files of changes it has read. */
+    public long files() {
+        return recorded.files();
+    }
+
+    /** Makes the next update read all names, and so notice files that were deleted. */
+    public StoredChangeListing withoutFiles() {
+        return new StoredChangeListing(points, new RecordedRevisions());
+    }
+
+    /** With the files that a recorder has reported since, the oldest first. */
+    public RestorableRanges restorable(List<ChangeFileName> reported) {
+        long ofSnapshot = points.values().stream()
+                .mapToLong(SnapshotPosition::revision)
+                .max()
+                .orElse(0);
+        RecordedRevisions all = recorded.copy();
+        reported.forEach(file -> all.addReported(file, ofSnapshot));
+        return RestorableRanges.of(List.copyOf(points.values()), all);
+    }
+}

@@ -1,0 +1,86 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.undo.CurrentClusterBackup;
+import io.etcdaws.backup.undo.UndoScratchSpace;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.etcd.client.GrpcKeySpace;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where {@code history} and {@code undo} find keys.
+ *
+ * @param etcd empty if no cluster has quorum
+ * @param backup of the cluster that serves, or else of the one with the newest snapshot
+ * @param peers what they have answered, for people
+ */
+record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup> backup, UndoScratchSpace scratch, List<String> peers) {
+    static KeyHistorySources open(Session session) throws CommandFailed, CredentialsException, IOException {
+        BackupAccess stored = BackupAccess.of(session);
+        if (session.invocation().has(BackupAccess.FROM)) {
+            return new KeyHistorySources(
+                    Optional.empty(), Optional.of(newestIn(stored.open().backup())), scratch(session), List.of());
+        }
+        ClusterAccess access = ClusterAccess.of(session);
+        Observation seen = stored.observe();
+        Optional<ClusterId> serving = seen.clusters().serving();
+        HttpEtcdClient client = access.client();
+        Optional<KeySpace> etcd = serving.flatMap(cluster ->
+                seen.healthyVoter(cluster).map(it -> new GrpcKeySpace(client, access.endpoint(it), cluster)));
+        Optional<SnapshotRepository> snapshots = stored.snapshots(seen);
+        Optional<ClusterId> cluster = serving.isEmpty() && snapshots.isPresent()
+                ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
+                : serving;
+        Optional<CurrentClusterBackup> backup =
+                snapshots.flatMap(all -> cluster.map(it -> new CurrentClusterBackup(new BackupReader(all, session::progress), it)));
+        if (etcd.isEmpty() && backup.isEmpty()) {
+            throw noCluster(Describe.peers(seen));
+        }
+        return new KeyHistorySources(etcd, backup, scratch(session), Describe.peers(seen));
+    }
+
+    private static CurrentClusterBackup newestIn(BackupReader backup) throws IOException, CommandFailed {
+        return backup.files()
+                .newest(Instant.now())
+                .map(id -> new CurrentClusterBackup(backup, id.cluster()))
+                .orElseThrow(() -> new CommandFailed(
+                        ExitCode.REFUSED,
+                        backup + " has no good snapshot",
+                        Fix.of("list the snapshots", OwnCommand.listSnapshotsFrom(backup.toString()))));
+    }
+
+    static UndoScratchSpace scratch(Session session) throws IOException {
+        UndoScratchSpace scratch = new UndoScratchSpace(ScratchDirectory.ON_DISK);
+        session.atEnd(scratch);
+        return scratch;
+    }
+
+    KeySpace requireEtcd() throws CommandFailed {
+        return etcd.orElseThrow(() -> noCluster(peers));
+    }
+
+    private static CommandFailed noCluster(List<String> peers) {
+        return new CommandFailed(
+                ExitCode.REFUSED,
+                "found no cluster with a quorum to read the keys from: " + String.join("; ", peers),
+                Fix.of("see what to do", OwnCommand.DOCTOR));
+    }
+}

@@ -1,0 +1,124 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.config.TypedRevision;
+import io.etcdaws.platform.config.TypedTime;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** How {@code restore} and {@code export} name their data. */
+final class RestoreSourceOptions {
+
+    static final String LABEL = "latest|ID|FILE|URL|-";
+
+    static final Option<TypedTime> AT = Option.of(
+            "--at",
+            "TIME",
+            TypedTime::parse,
+            "With latest or a group's URL: the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
+    static final Option<Moment> REVISION = Option.of(
+            "--revision",
+            "N",
+            RestoreSourceOptions::parseRevision,
+            "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
+    static final Option<Boolean> ACCEPT_LOSS = Option.flag(
+            RestoreCall.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
+
+    private RestoreSourceOptions() {}
+
+    static void check(Invocation invocation) throws Misuse {
+        String source = invocation
+                .argument()
+                .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
+        Optional<URI> location = SnapshotLocations.parseArgument(source);
+        if (location.isEmpty() && SnapshotLocations.isUrl(source)) {
+            throw new Misuse("cannot restore from '" + source
+                    + "', which is neither s3://bucket/path nor file:///path. Download the file first");
+        }
+        if (invocation.has(AT) && invocation.has(REVISION)) {
+            throw new Misuse("give either --at or --revision");
+        }
+        if (!moment(invocation).isLatest() && !source.equals(RestoreCall.LATEST) && location.isEmpty()) {
+            List<String> arguments = new ArrayList<>(invocation.arguments());
+            arguments.set(0, RestoreCall.LATEST);
+            throw new Misuse(
+                    (invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '" + source
+                            + "' already names the data",
+                    Fix.of("for this group's data at that moment, run", invocation.repeatedWith(arguments)));
+        }
+    }
+
+    /** The function adds what only the command knows. */
+    static Restore.Request request(Session session, UnaryOperator<RestoreCall> completed, boolean confirmed) {
+        Invocation invocation = session.invocation();
+        String source = invocation.argument().orElseThrow();
+        invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
+        RestoreCall call = RestoreCall.of(source)
+                .at(moment(invocation))
+                .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
+                .acceptingLoss(invocation.has(ACCEPT_LOSS));
+        return new Restore.Request(
+                completed.apply(call),
+                SnapshotLocations.parseArgument(source),
+                confirmed,
+                session.settings().reconcile().timeout(),
+                typed(AT, invocation) + typed(BackupAccess.AS_OF, invocation));
+    }
+
+    /** Completes the advised restores and exports with the configuration of this one. */
+    static CommandFailed withConfiguration(CommandFailed failure, Invocation invocation) {
+        Problem problem = failure.problem();
+        return invocation
+                .value(Options.CONFIG)
+                .map(file -> problem.fix()
+                        .withEachCommand(it ->
+                                it instanceof RestoreCall ? OwnCommand.withConfiguration(it, file.toString()) : it))
+                .map(fix -> new CommandFailed(failure.exitCode(), problem.text(), fix))
+                .orElse(failure);
+    }
+
+    private static Moment parseRevision(String text) {
+        String[] parts = text.split("@", 2);
+        long revision = TypedRevision.parse(parts[0]);
+        if (parts.length == 1) {
+            return Moment.atRevision(revision);
+        }
+        if (!parts[1].matches("[0-9a-f]{1,16}")) {
+            throw new IllegalArgumentException(
+                    "'" + parts[1] + "' is not a cluster's id. That is the part of a snapshot's id before the slash");
+        }
+        return Moment.atRevision(revision, ClusterId.parseHex(parts[1]));
+    }
+
+    private static String typed(Option<TypedTime> option, Invocation invocation) {
+        return invocation
+                .value(option)
+                .map(it -> " " + option.name() + " " + it.text())
+                .orElse("");
+    }
+
+    private static Moment moment(Invocation invocation) {
+        return invocation
+                .value(AT)
+                .map(time -> Moment.at(time.instant()))
+                .or(() -> invocation.value(REVISION))
+                .orElse(Moment.LATEST);
+    }
+}

@@ -1,0 +1,116 @@
+package io.etcdaws.backup.drill;
+
+import io.etcdaws.backup.rules.restore.DrillCheck;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.KeysHash;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The hashes of the cluster's keys at one revision, with which a drill compares, see {@link DrillCheck}. */
+final class ClusterKeyHashes {
+    private static final String COMPACTED = "the cluster has compacted its history since";
+    private static final Fix FOR_NEW_SNAPSHOT =
+            Fix.of("save a new snapshot", OwnCommand.SAVE_SNAPSHOT).then("then test it", OwnCommand.VERIFY_SNAPSHOT);
+
+    private final Optional<DrillCheck> check;
+    private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
+    private final List<String> obstacles = new ArrayList<>();
+    private boolean metCompaction;
+
+    /** Asks the members, and blocks. */
+    ClusterKeyHashes(Comparer comparer, Observation seen, Snapshot snapshot, long revision) {
+        ClusterId cluster = snapshot.id().cluster();
+        check = SeenCluster.toBackUp(seen)
+                .map(SeenCluster::view)
+                .filter(view -> view.id().equals(cluster))
+                .map(view -> new DrillCheck(view, snapshot.provenance().member()));
+        if (check.isEmpty()) {
+            obstacles.add("no member of its cluster " + cluster + " serves");
+        }
+        for (Member member : check.map(DrillCheck::witnesses).orElse(List.of())) {
+            seen.addressOf(member, cluster)
+                    .map(comparer.endpoints())
+                    .ifPresentOrElse(
+                            at -> ask(member, () -> comparer.hashAt(at, revision)),
+                            () -> obstacles.add(member + " does not serve"));
+        }
+    }
+
+    private void ask(Member member, Supplier<KeysHash> hash) {
+        try {
+            hashes.put(member, hash.get());
+        } catch (EtcdException e) {
+            if (e.isCompacted()) {
+                metCompaction = true;
+                obstacles.add(COMPACTED);
+            } else {
+                failures.add(member + " gives no hash: " + e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Returns the report of a drill that has passed.
+     *
+     * @param done what the drill has done so far, for people
+     * @throws IOException if the keys differ, or a member that serves gives no hash
+     * @throws Skipped if the cluster has nothing to compare with
+     */
+    String confirm(KeysHash restored, String done) throws IOException, Skipped {
+        List<Member> agreeing = comparable(restored, true);
+        List<Member> differing = comparable(restored, false);
+        DrillCheck.Result result =
+                check.map(it -> it.of(agreeing.size(), differing.size())).orElse(DrillCheck.Result.NOT_COMPARED);
+        if (result == DrillCheck.Result.SAME) {
+            return done + ", and has the same keys as the cluster (compared with " + names(agreeing) + ")";
+        }
+        if (result == DrillCheck.Result.DIFFERENT) {
+            throw new IoProblem(
+                    "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
+                    Fix.of("find the member whose data differs", OwnCommand.DOCTOR));
+        }
+        Set<String> causes = new LinkedHashSet<>(failures);
+        causes.addAll(obstacles);
+        boolean compacted = metCompaction || agreeing.size() < hashes.size();
+        if (compacted) {
+            causes.add(COMPACTED);
+        }
+        String text = done + ", but no other member could confirm its keys: " + String.join("; ", causes);
+        if (!failures.isEmpty()) {
+            throw new IOException(text);
+        }
+        throw new RestoreDrill.NotCompared(text, compacted ? FOR_NEW_SNAPSHOT : Fix.NONE);
+    }
+
+    private List<Member> comparable(KeysHash restored, boolean equal) {
+        return hashes.entrySet().stream()
+                .filter(it -> restored.isComparableTo(it.getValue())
+                        && equal == (it.getValue().hash() == restored.hash()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static String names(List<Member> members) {
+        return members.stream().map(Member::toString).collect(Collectors.joining(", "));
+    }
+}

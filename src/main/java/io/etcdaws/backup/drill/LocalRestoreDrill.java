@@ -1,0 +1,109 @@
+package io.etcdaws.backup.drill;
+
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Restores a snapshot in a scratch directory, starts etcd with it on the loopback interface, and compares its keys with those of
+ * the other members. It then replays recorded changes. Leaves nothing behind.
+ *
+ * @param endpoint where the member at an address is asked
+ */
+public record LocalRestoreDrill(
+        HttpEtcdClient client,
+        Function<Address, Endpoint> endpoint,
+        Path dataDirectory,
+        Function<String, Progress> progress)
+        implements RestoreDrill {
+    public LocalRestoreDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint, Path dataDirectory) {
+        this(client, endpoint, dataDirectory, Progress::new);
+    }
+
+    @Override
+    public String run(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped {
+        return run(new BackupReader(snapshots, progress), snapshot, Optional.of(seen));
+    }
+
+    /** Runs a drill that does not compare the keys with a cluster. The checksum and the recorded hash are still checked. */
+    public String withoutCluster(SnapshotRepository snapshots, Snapshot snapshot) throws IOException, Skipped {
+        return run(new BackupReader(snapshots, progress), snapshot, Optional.empty());
+    }
+
+    private String run(BackupReader backup, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
+        // Before the download, which may take long.
+        Replay replay = Replay.withInstalledEtcd(tool(), client);
+        for (Path used : List.of(ScratchDirectory.ON_DISK, dataDirectory)) {
+            ScratchDirectory.deleteAbandoned(used);
+        }
+        DrillDirectory place = DrillDirectory.find(snapshot.size(), ScratchDirectory.ON_DISK, dataDirectory);
+        ScratchEtcd.requireMemory(snapshot.size());
+        try (ScratchDirectory scratch = ScratchDirectory.in(place.directory())) {
+            Instant start = Instant.now();
+            // Asked first: the cluster may delete this part of its history at any time.
+            Optional<ClusterKeyHashes> live =
+                    seen.map(it -> new ClusterKeyHashes(new Comparer(client, endpoint), it, snapshot, snapshot.revision()));
+            Path directory = scratch.path();
+            Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
+            Path data = directory.resolve("data");
+            replay.tool()
+                    .restoreToCompare(file, data, new EtcdTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
+            String report = check(data, snapshot, live, start);
+            ScratchDirectory.deleteTree(data);
+            ChangeReplayDrill changes = new ChangeReplayDrill(replay, new BackupInventoryBuilder(backup), place, directory);
+            return report
+                    + changes.around(snapshot, file).map(found -> ". " + found).orElse("");
+        } catch (MachineException e) {
+            throw new Skipped(e.problem().text(), e.problem().fix());
+        } finally {
+            AtExit.cancelIfBegun();
+        }
+    }
+
+    private String check(Path data, Snapshot snapshot, Optional<ClusterKeyHashes> live, Instant start)
+            throws IOException, Skipped {
+        ScratchEtcd etcd = new ScratchEtcd(client);
+        if (live.isPresent()) {
+            return live.get().confirm(etcd.hash(data, snapshot.revision()), restored(snapshot, start));
+        }
+        etcd.serve(data);
+        return restored(snapshot, start) + ", and etcd serves it. Its keys were not compared with a running cluster"
+                + snapshot.doubt().map(it -> ". " + it).orElse("");
+    }
+
+    private static String restored(Snapshot snapshot, Instant start) {
+        return "snapshot " + snapshot.point() + " was restored in "
+                + Describe.duration(Duration.between(start, Instant.now()));
+    }
+
+    private EtcdTool tool() throws Skipped {
+        try {
+            return EtcdTool.find();
+        } catch (CommandFailed e) {
+            throw new Skipped(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.jobs.JobParts;
+import java.util.Optional;
+
+/** What the jobs of the backup need. */
+public interface BackupJobDependencies extends JobParts {
+    /** Receives the state of the backup, for the status and the metrics. It must be thread-safe, and must not block. */
+    interface Reports {
+        default void backups(BackupStatus backups) {}
+
+        /** The health is empty if no changes are recorded. */
+        default void recording(Optional<RecordingHealth> health) {}
+    }
+
+    LazySnapshotStore store();
+
+    RestoreDrill drill();
+
+    Reports reports();
+
+    default SnapshotConfirmer confirmer(Observation seen) {
+        return SnapshotConfirmer.asking(new Comparer(client(), endpoints()), seen);
+    }
+}

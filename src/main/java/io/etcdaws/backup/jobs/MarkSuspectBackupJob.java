@@ -1,0 +1,120 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Marks this node's member in the store while its data differs, and its snapshots once that is proven. */
+public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<MarkSuspectBackupJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
+
+    /**
+     * The state.
+     *
+     * @param unmarked the proof, until the snapshots are marked. The member may have been rebuilt by then
+     * @param member the one that has its {@link DataDifferenceMarkerFile}
+     */
+    public record State(
+            boolean hasProof,
+            Optional<Agreement> unmarked,
+            Instant markedAt,
+            Optional<DataDirectory.Identity> member) {}
+
+    @Override
+    public State initial() {
+        return new State(false, Optional.empty(), Instant.MIN, Optional.empty());
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().dividedBy(2);
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof CompareJob.State
+                || other instanceof ExtraSnapshotJob.State
+                || other instanceof SnapshotJob.State;
+    }
+
+    @Override
+    public State observed(State state, Occasion occasion) {
+        boolean hasProof = hasProof(occasion);
+        return new State(
+                hasProof,
+                hasProof && !state.hasProof() ? Optional.of(occasion.agreement()) : state.unmarked(),
+                state.markedAt(),
+                state.member());
+    }
+
+    private static boolean hasProof(Occasion occasion) {
+        return occasion.agreement().verdict() == Agreement.Verdict.PROVEN_TO_DIFFER;
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return parts.settings().snapshots().location().isEmpty()
+                ? Optional.empty()
+                : dueForSnapshots(state, occasion).or(() -> dueForMember(state, occasion));
+    }
+
+    private Optional<Work<State>> dueForMember(State state, Occasion occasion) {
+        Agreement verdict = occasion.agreement();
+        Optional<DataDirectory.Identity> differing = verdict.of().filter(verdict::differs);
+        boolean isMarked = state.member().equals(verdict.of());
+        return Work.when(
+                isMarked ? verdict.verdict() == Agreement.Verdict.AGREES : differing.isPresent(),
+                BackupJob.STORE_DEADLINE,
+                () -> {
+                    DataDifferenceMarkerFile mark = new DataDifferenceMarkerFile(
+                            parts.store().snapshots(occasion.seen()).group(),
+                            verdict.of().orElseThrow());
+                    if (differing.isPresent()) {
+                        mark.write();
+                    } else {
+                        mark.delete();
+                    }
+                    return it -> new State(it.hasProof(), it.unmarked(), it.markedAt(), differing);
+                });
+    }
+
+    /** Waits for a snapshot that is being saved, because it needs a mark, too. */
+    private Optional<Work<State>> dueForSnapshots(State state, Occasion occasion) {
+        if (state.unmarked().isEmpty()
+                || occasion.stateOf(SnapshotJob.State.class)
+                        .filter(SnapshotJob.State::missing)
+                        .isPresent()
+                || occasion.stateOf(ExtraSnapshotJob.State.class)
+                        .filter(ExtraSnapshotJob.State::saving)
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        return state.unmarked().map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, occasion.seen())));
+    }
+
+    private UnaryOperator<State> mark(Agreement proof, Observation seen) throws IOException {
+        SnapshotRepository snapshots = parts.store().snapshots(seen);
+        Instant ofStore = snapshots.now();
+        Optional<Instant> agreedAt = proof.agreedAt()
+                .map(at -> ofStore.minus(Duration.between(at, parts.clock().instant())));
+        snapshots
+                .markSuspect(proof.of().orElseThrow(), agreedAt)
+                .forEach(id -> log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
+
+        Instant now = parts.clock().instant();
+        return state -> new State(state.hasProof(), Optional.empty(), now, state.member());
+    }
+}

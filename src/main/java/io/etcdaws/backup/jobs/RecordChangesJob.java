@@ -1,0 +1,207 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.record.ChangeRecorder;
+import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.jobs.JobFailure;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records the changes of whichever cluster this node's member belongs to. Its watch stays open between two pieces of work. */
+public final class RecordChangesJob implements BackupJob<RecordChangesJob.State> {
+    public static final String NAME = "record";
+
+    private static final Logger log = LoggerFactory.getLogger(RecordChangesJob.class);
+
+    /** How often the member is asked for its revision. */
+    private static final Duration BETWEEN_STEPS = Duration.ofSeconds(2);
+
+    private static final Duration BETWEEN_WANTED_ROUNDS = Duration.ofSeconds(10);
+
+    /** The end of the last step. The times are on the monotonic clock. */
+    public record State(
+            Instant at,
+            Instant nextStep,
+            Optional<RecorderState> recorder,
+            Optional<ExtraSnapshotRequester.Request> request,
+            boolean lacksSnapshot) {
+        Optional<RecorderState.Failure> failure() {
+            return recorder.flatMap(RecorderState::failure);
+        }
+    }
+
+    private final BackupJobDependencies parts;
+    private final Runnable roundWanted;
+    private final UploadSpillBuffer.Limits limits;
+
+    /** Only the work uses it. */
+    private Optional<ChangeRecorder> recorder = Optional.empty();
+
+    private Instant nextWantedRound = Instant.MIN;
+
+    /** {@code roundWanted} starts a round, and must not block. */
+    public RecordChangesJob(BackupJobDependencies parts, Runnable roundWanted) {
+        this(parts, roundWanted, UploadSpillBuffer.Limits.USUAL);
+    }
+
+    RecordChangesJob(BackupJobDependencies parts, Runnable roundWanted, UploadSpillBuffer.Limits limits) {
+        this.parts = parts;
+        this.roundWanted = roundWanted;
+        this.limits = limits;
+    }
+
+    @Override
+    public BackupJobDependencies parts() {
+        return parts;
+    }
+
+    @Override
+    public State initial() {
+        return new State(Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty(), false);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return BETWEEN_STEPS;
+    }
+
+    @Override
+    public Optional<Instant> wakeAt(State state) {
+        return Optional.of(state.nextStep());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return Work.when(
+                changesInterval().isPresent() && occasion.hasReached(state.nextStep()),
+                BackupJob.copyDeadline(occasion.seen()),
+                () -> step(state, occasion));
+    }
+
+    /** A failure is part of the outcome, which also says how far the backup is behind. */
+    private UnaryOperator<State> step(State before, Occasion occasion) {
+        Optional<String> problem;
+        boolean works = false;
+        try {
+            works = record(occasion);
+            problem = works ? Optional.empty() : before.failure().map(RecorderState.Failure::reason);
+        } catch (IOException | EtcdException e) {
+            problem = Optional.of(JobFailure.reason(e));
+        }
+        Instant now = parts.clock().instant();
+        Duration lasting = before.failure()
+                .map(it -> it.lasting().plus(Duration.between(before.at(), now)))
+                .orElse(Duration.ZERO);
+        Optional<RecorderState.Failure> failure = problem.map(reason -> new RecorderState.Failure(reason, lasting));
+        Instant latest = now.plus(BETWEEN_STEPS);
+        State after = new State(
+                now,
+                recorder.flatMap(ChangeRecorder::nextSave)
+                        .filter(latest::isAfter)
+                        .orElse(latest),
+                recorder.map(it -> it.state(failure)),
+                recorder.flatMap(it -> it.requests().latest()),
+                works && recorder.filter(ChangeRecorder::lacksSnapshot).isPresent());
+        return state -> after;
+    }
+
+    /** Returns whether the recording is known to work. */
+    private boolean record(Occasion occasion) throws IOException {
+        ChangeSource member = member(occasion);
+        RecorderElection turn = RecorderElection.of(occasion.seen(), occasion.agreement());
+
+        if (recorder.filter(it -> SeenCluster.isSecond(it.cluster(), occasion.seen()))
+                .isPresent()) {
+            // Its state stays, so that it goes on if the operator keeps this cluster.
+            recorder.get().close();
+            return false;
+        }
+        if (recorder.isPresent()) {
+            occasion.stateOf(ExtraSnapshotJob.State.class)
+                    .ifPresent(it -> it.fulfilled().forEach(recorder.get().requests()::fulfilled));
+            Optional<ChangeSource.Confirmed> confirmed;
+            try {
+                recorder.get().saveIfDue(member, turn);
+            } finally {
+                // Also while the store fails, because the changes of that time are saved later.
+                confirmed = recorder.get().confirm(member);
+            }
+            if (confirmed.isPresent()) {
+                renewObservation(occasion, confirmed.get().cluster());
+                return proceed(recorder.get(), member, confirmed.get().revision(), turn);
+            }
+        }
+        ChangeSource.Position position;
+        try {
+            position = member.position();
+        } catch (EtcdException e) {
+            return false; // A member that does not answer is the rounds' concern. Other nodes record meanwhile.
+        }
+        return proceed(recorderOf(position.cluster(), occasion.seen()), member, position.revision(), turn);
+    }
+
+    /** After a start or a restore, no job saves anything until a round has seen the member serve. */
+    private void renewObservation(Occasion occasion, ClusterId serving) {
+        if (occasion.hasReached(nextWantedRound) && RecorderElection.isOutdated(occasion.seen(), serving)) {
+            nextWantedRound = occasion.now().plus(BETWEEN_WANTED_ROUNDS);
+            roundWanted.run();
+        }
+    }
+
+    private static boolean proceed(ChangeRecorder current, ChangeSource member, long revision, RecorderElection turn)
+            throws IOException {
+        current.proceed(member, revision, turn);
+        return !current.waitsForStore();
+    }
+
+    private ChangeSource member(Occasion occasion) {
+        return parts.client().changesOf(parts.own(occasion.seen()));
+    }
+
+    private ChangeRecorder recorderOf(ClusterId cluster, Observation seen) throws IOException {
+        if (recorder.filter(it -> it.cluster().equals(cluster)).isEmpty()) {
+            if (recorder.isPresent()) {
+                recorder.get().close();
+            }
+            recorder = Optional.of(new ChangeRecorder(
+                    parts.store().snapshots(seen),
+                    cluster,
+                    new ChangeRecorder.Parts(
+                            changesInterval().orElseThrow(), parts::wallClock, parts.clock(), limits)));
+        }
+        return recorder.orElseThrow();
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state.failure().map(it -> JobFailure.failed(NAME, it.reason())).stream()
+                .toList();
+    }
+
+    /** Saves the last changes. */
+    @Override
+    public void finish(Occasion last) {
+        try {
+            if (recorder.isPresent()) {
+                recorder.get().finish(member(last), RecorderElection.of(last.seen(), last.agreement()));
+            }
+        } catch (IOException | EtcdException e) {
+            log.info("the last changes are left to the next recorder: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.changes.StoredChangeListing;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Tells how far the backup is behind, and what can be restored, also while the recording hangs. Listing costs money, so it rarely reads
+ * the store, and follows the recording in between.
+ */
+public record RestorableRangesJob(BackupJobDependencies parts) implements BackupJob<RestorableRangesJob.State> {
+    private static final Duration BETWEEN_READS = Duration.ofMinutes(5);
+    private static final Duration BETWEEN_FULL_READS = Duration.ofMinutes(30);
+    private static final Duration WHILE_SNAPSHOT_IS_AWAITED = Duration.ofSeconds(15);
+
+    /** A day has fewer. More files are read less often, so that the work does not grow with the retention. */
+    private static final int FILES_PER_FULL_READ = 20_000;
+
+    /** Empty until this node's member has served. */
+    public record State(Optional<Heard> heard, Optional<Read> read, Optional<RecordingHealth> health) {}
+
+    /** The recorder's last report about a cluster. */
+    record Heard(Instant at, RecorderState report, Optional<ChangeFileName> lastGap) {
+        /** Stands in for the first report, so that a recorder which never makes one is noticed. It has no fresh revision. */
+        static Heard nothing(ClusterId cluster, Instant now) {
+            return new Heard(
+                    now,
+                    new RecorderState(
+                            cluster,
+                            false,
+                            Optional.empty(),
+                            Duration.ZERO,
+                            RecordingHealth.UNTIL_STALE,
+                            Optional.empty(),
+                            Optional.empty()),
+                    Optional.empty());
+        }
+
+        ClusterId cluster() {
+            return report.cluster();
+        }
+
+        Heard then(Instant when, RecorderState next) {
+            Optional<ChangeFileName> gap = next.newest()
+                    .filter(ChangeFileName::gap)
+                    .or(() -> next.lost().equals(report.lost()) ? Optional.empty() : next.lost())
+                    .or(() -> lastGap);
+            return new Heard(when, next, gap);
+        }
+
+        List<ChangeFileName> files() {
+            return Stream.concat(lastGap.stream(), report.newest().stream()).toList();
+        }
+    }
+
+    /** What the store had, and what the recorder had reported before it was read. */
+    record Read(StoredChangeListing history, Heard before, Instant at, Instant nextFull) {}
+
+    @Override
+    public State initial() {
+        return new State(Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return WHILE_SNAPSHOT_IS_AWAITED;
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof RecordChangesJob.State;
+    }
+
+    @Override
+    public State observed(State state, Occasion occasion) {
+        Optional<Heard> known = state.heard();
+        if (occasion.seen().ownEtcd() instanceof PeerState.Serving own
+                && known.filter(it -> it.cluster().equals(own.cluster())).isEmpty()) {
+            known = Optional.of(Heard.nothing(own.cluster(), occasion.now()));
+        }
+        if (known.isEmpty() || changesInterval().isEmpty()) {
+            return state;
+        }
+        Heard last = known.get();
+        Heard heard = occasion.stateOf(RecordChangesJob.State.class)
+                .filter(step -> !step.at().isBefore(last.at()))
+                .flatMap(step -> step.recorder()
+                        .filter(report -> report.cluster().equals(last.cluster()))
+                        .map(report -> last.then(step.at(), report)))
+                .orElse(last);
+        Optional<Read> read = state.read().filter(it -> it.before().cluster().equals(heard.cluster()));
+        RecordingHealth health = RecordingHealth.of(
+                changesInterval().get(),
+                heard.report(),
+                Duration.between(heard.at(), occasion.now()),
+                read.map(it -> it.history().restorable(heard.files())));
+        return new State(Optional.of(heard), read, Optional.of(health));
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        boolean complete = state.health()
+                .flatMap(RecordingHealth::restorable)
+                .filter(it -> !it.spans().isEmpty() && !it.endsInGap())
+                .isPresent();
+        Duration pause = complete ? BETWEEN_READS : WHILE_SNAPSHOT_IS_AWAITED;
+        return state.heard().flatMap(heard -> {
+            // After files have vanished, all names are read again at once.
+            Optional<Read> valid = state.read()
+                    .filter(it ->
+                            it.before().report().lost().equals(heard.report().lost()));
+            boolean due = valid.filter(it -> !occasion.hasReached(it.at().plus(pause)))
+                    .isEmpty();
+            return Work.when(due, STORE_DEADLINE, () -> read(valid, heard, occasion));
+        });
+    }
+
+    private UnaryOperator<State> read(Optional<Read> last, Heard heard, Occasion occasion) throws IOException {
+        Optional<Instant> nextFull = last.map(Read::nextFull).filter(at -> !occasion.hasReached(at));
+        StoredChangeListing history = last.map(
+                        it -> nextFull.isPresent() ? it.history() : it.history().withoutFiles())
+                .orElse(StoredChangeListing.NONE)
+                .update(parts.store().snapshots(occasion.seen()), heard.cluster());
+        Instant now = parts.clock().instant();
+        Read read = new Read(
+                history,
+                heard,
+                now,
+                nextFull.orElse(now.plus(BETWEEN_FULL_READS.multipliedBy(1 + history.files() / FILES_PER_FULL_READ))));
+        return state -> new State(state.heard(), Optional.of(read), state.health());
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state.health().flatMap(RecordingHealth::condition).stream().toList();
+    }
+
+    @Override
+    public void report(State state) {
+        parts.reports().recording(state.health());
+    }
+}

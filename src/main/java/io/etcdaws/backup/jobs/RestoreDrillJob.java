@@ -1,0 +1,222 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.jobs.JobFailure;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries a restore once a week, on whichever node saves a snapshot then: so the cluster still has the history to compare with. After each
+ * listing of the snapshots, it reads how the last drill of any node has ended.
+ *
+ * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
+ * first in the {@link SnapshotSchedule} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
+ */
+public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<RestoreDrillJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(RestoreDrillJob.class);
+
+    private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofDays(1);
+    private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration FOR_THE_REPLAY = Duration.ofMinutes(30);
+
+    /**
+     * The state.
+     *
+     * @param handled the last snapshot of this node that was drilled, or needed no drill
+     * @param repeat present while the store has no good drill
+     */
+    public record State(
+            SnapshotListing listing,
+            Optional<Snapshot> handled,
+            Instant nextAttempt,
+            Optional<String> failure,
+            Optional<Skip> skip,
+            Optional<Repeat> repeat) {
+        Optional<ExtraSnapshotRequester.Request> request() {
+            return repeat.flatMap(Repeat::request);
+        }
+    }
+
+    /** When the first drill is tried again. The pause doubles each time. */
+    record Repeat(Instant since, Duration pause, Optional<ExtraSnapshotRequester.Request> request) {
+        Repeat next(Instant now, boolean asksForSnapshot) {
+            return new Repeat(
+                    now,
+                    Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
+                    asksForSnapshot
+                            ? Optional.of(new ExtraSnapshotRequester.Request(
+                                    now, "the first restore drill needs one", OptionalLong.empty(), false))
+                            : Optional.empty());
+        }
+    }
+
+    /**
+     * The last drill of this node was skipped.
+     *
+     * @param drilled the last good drill at that time. Another one, of any node, ends the condition
+     * @param lasts whether it is unlikely to pass by itself
+     */
+    record Skip(String why, Optional<SnapshotId> drilled, boolean lasts) {}
+
+    /** Says why one drill has failed, or why it was skipped. */
+    private record Outcome(Optional<String> failure, Optional<RestoreDrill.Skipped> skipped) {
+        static final Outcome NO_PROBLEM = new Outcome(Optional.empty(), Optional.empty());
+
+        boolean wasNotCompared() {
+            return skipped.filter(RestoreDrill.NotCompared.class::isInstance).isPresent();
+        }
+
+        Optional<Skip> skipAfter(Optional<Skip> earlier, Optional<SnapshotId> drilled) {
+            return skipped.map(
+                    e -> new Skip(String.valueOf(e.getMessage()), drilled, earlier.isPresent() || !wasNotCompared()));
+        }
+    }
+
+    @Override
+    public State initial() {
+        return new State(
+                SnapshotListing.NONE,
+                Optional.empty(),
+                Instant.MIN,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof SnapshotJob.State || other instanceof ExtraSnapshotJob.State;
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return occasion.stateOf(SnapshotJob.State.class)
+                .filter(it -> !it.missing()
+                        && (!it.listing().equals(state.listing())
+                                || requested(state, occasion).isPresent()
+                                || (it.problem().isEmpty() && isRepeatDue(state, occasion))))
+                .map(it -> new Work<>(
+                        BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY),
+                        () -> check(state, it, occasion)));
+    }
+
+    /** A repeat waits for a snapshot that is being saved. The other nodes only look whether their condition has ended. */
+    private boolean isRepeatDue(State state, Occasion occasion) {
+        return occasion.fresh()
+                && occasion.stateOf(ExtraSnapshotJob.State.class)
+                        .filter(ExtraSnapshotJob.State::saving)
+                        .isEmpty()
+                && state.repeat()
+                        .filter(it -> occasion.hasReached(it.since().plus(it.pause())))
+                        .isPresent()
+                && (isFirst(occasion) || !conditions(state).isEmpty());
+    }
+
+    private static boolean isFirst(Occasion occasion) {
+        SnapshotSchedule turn = SnapshotSchedule.of(occasion.seen(), occasion.agreement());
+        return turn.eligible() && turn.rank() == 0;
+    }
+
+    private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
+        SnapshotRepository snapshots = parts.store().snapshots(occasion.seen());
+        Optional<SnapshotId> drilled = snapshots.lastDrilled();
+        Optional<Snapshot> chosen = justSaved(before, latest, occasion).filter(it -> !isRecent(drilled, it.takenAt()));
+        Instant next = chosen.isPresent() ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
+        boolean repeats = chosen.isEmpty() && isRepeatDue(before, occasion);
+        if (repeats && drilled.isEmpty() && isFirst(occasion)) {
+            chosen = newest(snapshots, latest.listing(), occasion);
+        }
+        Outcome outcome =
+                chosen.map(it -> drill(snapshots, it, occasion.seen())).orElse(Outcome.NO_PROBLEM);
+        boolean asks = repeats && outcome.wasNotCompared();
+        Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
+        Optional<Repeat> repeat = drilled.isEmpty() && snapshots.lastDrilled().isEmpty()
+                ? Optional.of(nextRepeat(before, repeats, asks))
+                : Optional.empty();
+        State after = new State(
+                latest.listing(),
+                latest.saved(),
+                asks ? Instant.MIN : next,
+                snapshots.failedDrill().or(outcome::failure),
+                chosen.isEmpty() || asks ? skip : outcome.skipAfter(skip, drilled),
+                repeat);
+        return state -> after;
+    }
+
+    private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, Occasion occasion) {
+        boolean isNew = latest.saved().isPresent() && !latest.saved().equals(before.handled());
+        return isNew && occasion.hasReached(before.nextAttempt()) ? latest.saved() : requested(before, occasion);
+    }
+
+    private static Optional<Snapshot> requested(State state, Occasion occasion) {
+        return occasion.stateOf(ExtraSnapshotJob.State.class)
+                .flatMap(extra -> state.request().flatMap(extra::savedFor));
+    }
+
+    private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, Occasion occasion)
+            throws IOException {
+        ClusterId cluster =
+                SeenCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
+        return snapshots
+                .newest(cluster, occasion.wallClock().plus(listing.ahead()))
+                .flatMap(snapshots::readable);
+    }
+
+    private Repeat nextRepeat(State before, boolean repeated, boolean asksForSnapshot) {
+        Instant now = parts.clock().instant();
+        Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
+        return repeated
+                ? planned.next(now, asksForSnapshot)
+                : new Repeat(planned.since(), planned.pause(), Optional.empty());
+    }
+
+    private static boolean isRecent(Optional<SnapshotId> drilled, Instant now) {
+        return drilled.filter(last ->
+                        !last.at().isAfter(now) && now.isBefore(last.at().plus(BETWEEN_DRILLS)))
+                .isPresent();
+    }
+
+    private Outcome drill(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) {
+        try {
+            log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
+            return Outcome.NO_PROBLEM;
+        } catch (RestoreDrill.Skipped e) {
+            log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());
+            return new Outcome(Optional.empty(), Optional.of(e));
+        } catch (IOException | RuntimeException e) {
+            log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
+            return new Outcome(Optional.of(snapshot.point() + ": " + JobFailure.reason(e)), Optional.empty());
+        }
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state
+                .failure()
+                .map(BackupStatus::drillFailed)
+                .or(() -> state.skip().filter(Skip::lasts).map(it -> BackupStatus.drillSkipped(it.why())))
+                .stream()
+                .toList();
+    }
+}

@@ -1,0 +1,330 @@
+package io.etcdaws.backup.record;
+
+import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.backup.rules.ChangeBacklogRules;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.rules.WatchStallDetector;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records the changes of one cluster when it is this node's turn, step by step. All methods block. For one thread. */
+public final class ChangeRecorder {
+    private static final Logger log = LoggerFactory.getLogger(ChangeRecorder.class);
+
+    /** After a takeover, the store is already behind. */
+    private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
+
+    private static final Duration FOR_LAST_CHANGES = Duration.ofMillis(500);
+    private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
+
+    private static final Duration BETWEEN_LOSS_CHECKS = Duration.ofSeconds(30);
+
+    /**
+     * The collaborators.
+     *
+     * @param interval how often the changes are saved
+     * @param monotonic a clock that never steps
+     */
+    public record Parts(Duration interval, InstantSource clock, InstantSource monotonic, UploadSpillBuffer.Limits limits) {}
+
+    /** A batch stays until the store has taken it. */
+    private record Sealed(ChangeFileName file, ChangeBatch batch) {}
+
+    private final ClusterId cluster;
+    private final Parts parts;
+    private final RevisionFirstSeenTimes revisionFirstSeenTimes;
+    private final ChangeTimestamper times;
+    private final KeyHashSampler keyHashSampler;
+    private final ExtraSnapshotRequester requests;
+    private final SavedChangesPosition saved;
+    private final RevisionsSavedByProcess own;
+
+    private Optional<WatchReader> recording = Optional.empty();
+    private Optional<Sealed> sealed = Optional.empty();
+    private boolean recordsHere;
+    private boolean lacksSnapshot;
+    private Duration behind = Duration.ZERO;
+
+    // On the monotonic clock.
+    private Instant revisionToldAt;
+    private Instant nextSave = Instant.MIN;
+    private Instant nextUserCheck = Instant.MIN;
+    private Instant nextLossCheck = Instant.MIN;
+    private WatchStallDetector progress = new WatchStallDetector(0, Instant.MIN);
+
+    public ChangeRecorder(SnapshotRepository snapshots, ClusterId cluster, Parts parts) {
+        this.cluster = cluster;
+        this.parts = parts;
+        this.revisionToldAt = parts.monotonic().instant();
+        this.revisionFirstSeenTimes = new RevisionFirstSeenTimes(parts.monotonic());
+        this.times = new ChangeTimestamper(snapshots, revisionFirstSeenTimes, parts.clock(), parts.monotonic());
+        this.keyHashSampler = new KeyHashSampler(parts.monotonic());
+        this.requests = new ExtraSnapshotRequester(parts.monotonic());
+        this.saved = new SavedChangesPosition(snapshots, cluster, requests);
+        this.own = new RevisionsSavedByProcess(snapshots.changesOf(cluster));
+    }
+
+    public ExtraSnapshotRequester requests() {
+        return requests;
+    }
+
+    public ClusterId cluster() {
+        return cluster;
+    }
+
+    public RecorderState state(Optional<RecorderState.Failure> failure) {
+        boolean isCurrent = recording.isPresent() || failure.isPresent();
+        return new RecorderState(
+                cluster,
+                recording.isPresent(),
+                saved.newest(),
+                isCurrent ? unsavedFor() : behind,
+                Duration.between(revisionToldAt, parts.monotonic().instant()),
+                failure,
+                saved.lost());
+    }
+
+    /** Whether the store has refused a file, and not taken it since. */
+    public boolean waitsForStore() {
+        return sealed.isPresent();
+    }
+
+    /** Whether the recording cannot begin, because the store had no snapshot of the cluster at the last step. */
+    public boolean lacksSnapshot() {
+        return lacksSnapshot;
+    }
+
+    /** When the changes must be saved next, if this node records. */
+    public Optional<Instant> nextSave() {
+        return recording.map(it -> nextSave);
+    }
+
+    /** Saves the changes if that is due. This does not need the member, which may have ended. */
+    public void saveIfDue(ChangeSource member, RecorderElection turn) throws IOException {
+        Instant now = parts.monotonic().instant();
+        if (turn.differs()) {
+            withdraw(turn);
+        } else if (recording.isPresent() && !now.isBefore(nextSave)) {
+            nextSave = now.plus(parts.interval());
+            // If each save fails, no step comes as far as asking the member, and nothing would seem to wait.
+            revisionFirstSeenTimes.saw(recording.get().received());
+            boolean written = save(recording.get(), member, turn);
+            if (written && !turn.isFirst() && saved.hasRival(turn)) {
+                log.info("another node records the changes again");
+                recordsHere = false;
+                close();
+            } else if (written) {
+                saved.limitBacklog();
+            }
+        }
+    }
+
+    /** No other node stands in as long as this one saves in time. */
+    private void withdraw(RecorderElection turn) throws IOException {
+        if (recording.isPresent()) {
+            log.warn("leaving the recording to another node, because this member's data differs from the majority's");
+            recordsHere = false;
+            close();
+        }
+        own.markSuspect(turn.agreedAt().map(times::timeOf));
+    }
+
+    /** Reads the revision through a quorum, which proves the times of the changes. Empty if the member is cut off, slow or down. */
+    public Optional<ChangeSource.Confirmed> confirm(ChangeSource member) {
+        Instant asked = parts.monotonic().instant();
+        Optional<ChangeSource.Confirmed> position;
+        try {
+            position = Optional.of(member.confirmed()).filter(it -> it.cluster().equals(cluster));
+        } catch (EtcdException | CancellationException e) {
+            position = Optional.empty(); // Changes that were taken from the watch must be kept, also by work that is
+            // cancelled.
+        }
+        position.ifPresentOrElse(it -> times.confirmed(it.revision(), asked), times::unconfirmed);
+        return position;
+    }
+
+    /** Begins, continues or ends the recording. */
+    public void proceed(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
+        revisionFirstSeenTimes.saw(ofMember);
+        revisionToldAt = parts.monotonic().instant();
+        if (recording.isPresent()) {
+            supervise(recording.get(), member, ofMember, turn);
+        }
+        if (recording.isEmpty()) {
+            standBy(member, ofMember, turn);
+        }
+
+        // Last, so that the changes are recorded even if this fails.
+        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
+            requests.sawUsers(member.usersVersion(requests.usersSeen()));
+            nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
+        }
+        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextLossCheck)) {
+            saved.lookForLosses(parts.clock().instant(), turn.rank());
+            nextLossCheck = parts.monotonic().instant().plus(BETWEEN_LOSS_CHECKS);
+        }
+    }
+
+    /** Returns whether there was anything to write. */
+    private boolean save(WatchReader from, ChangeSource member, RecorderElection turn) throws IOException {
+        boolean repeated = sealed.isPresent();
+        writeSealed();
+        if (from.received() > saved.revision()) {
+            times.compareClocks();
+        }
+        Optional<ChangeBatch> taken = from.take();
+        if (taken.isEmpty()) {
+            return repeated;
+        }
+        ChangeBatch batch = taken.get();
+        if (times.awaitsRead(batch.last())) {
+            confirm(member);
+        }
+        Optional<RecordedKeyHash> hash = keyHashSampler.upTo(batch.last(), member);
+        sealed = Optional.of(new Sealed(
+                batch.seal(hash, times.upTo(batch.last()), requests.usersSaved().orElse(0), turn.rank()), batch));
+        writeSealed();
+        return true;
+    }
+
+    private void writeSealed() throws IOException {
+        if (sealed.isPresent()) {
+            saved.write(sealed.get().file(), sealed.get().batch());
+            own.add(sealed.get().file());
+            sealed.get().batch().close();
+            sealed = Optional.empty();
+            times.saved(saved.revision());
+        }
+    }
+
+    private void supervise(WatchReader current, ChangeSource member, long ofMember, RecorderElection turn)
+            throws IOException {
+        Optional<Exception> end = current.end();
+        Instant now = parts.monotonic().instant();
+        progress = progress.reaching(current.changes(), now);
+        if (end.isEmpty() && !progress.hasStalled(revisionFirstSeenTimes.since(current.received()), now)) {
+            return;
+        }
+        save(current, member, turn);
+        close();
+        if (end.orElse(null) instanceof WatchReader.Gap gap) {
+            long before = saved.revision();
+            saved.refresh();
+            if (saved.revision() == before) {
+                saved.writeGap(
+                        String.valueOf(gap.getMessage()),
+                        ofMember,
+                        parts.clock().instant(),
+                        turn.rank());
+            }
+        } else {
+            log.debug("the watch has ended: {}", end.map(Exception::toString).orElse("it sends no changes"));
+        }
+    }
+
+    private void standBy(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
+        lacksSnapshot = false;
+        if (!isNeeded(turn)) {
+            return;
+        }
+        saved.refreshRecent();
+        if (isNeeded(turn)) {
+            saved.refresh();
+        }
+        times.saved(saved.revision());
+        behind = unsavedFor();
+        boolean goesOn = recordsHere && turn.eligible();
+        recordsHere = goesOn;
+        lacksSnapshot = saved.revision() == 0;
+        if (!lacksSnapshot && (goesOn || turn.hasCome(behind, parts.interval()))) {
+            begin(member, ofMember, turn);
+        }
+    }
+
+    private boolean isNeeded(RecorderElection turn) {
+        return recordsHere || turn.hasCome(unsavedFor(), parts.interval());
+    }
+
+    private void begin(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
+        ChangeSource.Position position = member.position();
+        saved.takeOver(position);
+        while (saved.revision() < ofMember && saved.isTooFarBehind(position)) {
+            saved.writeGap(ChangeBacklogRules.WHY_NOT_READ, ofMember, parts.clock().instant(), turn.rank());
+        }
+        times.compareClocks();
+        recording = Optional.of(
+                WatchReader.start(member, cluster, saved.revision(), ofMember, saved.overlap(), times, parts));
+        times.watchBegins();
+        confirm(member);
+        progress = new WatchStallDetector(0, parts.monotonic().instant());
+        nextSave = progress.at().plus(UNTIL_FIRST_SAVE);
+        if (!recordsHere) {
+            log.info(
+                    "recording the changes after revision {}{}",
+                    saved.revision(),
+                    turn.isFirst() ? "" : ", because no other node has saved them for " + Describe.duration(behind));
+        }
+        recordsHere = true;
+    }
+
+    private Duration unsavedFor() {
+        return revisionFirstSeenTimes.since(saved.revision());
+    }
+
+    /** Saves all that the watch sends in time, before the process or its configuration ends. */
+    public void finish(ChangeSource member, RecorderElection turn) throws IOException {
+        try {
+            if (recording.isPresent() && !turn.differs()) {
+                // The member may hang, so it is asked only after a first save.
+                save(recording.get(), member, turn);
+                awaitWatch(recording.get(), member);
+                save(recording.get(), member, turn);
+            }
+        } finally {
+            close();
+        }
+    }
+
+    /** A client gets its answer before the watch has sent the change. */
+    private static void awaitWatch(WatchReader watch, ChangeSource member) {
+        long last = member.position().revision();
+        Retry retry = Retry.within(FOR_LAST_CHANGES, Duration.ofMillis(10));
+        while (watch.received() < last) {
+            if (!retry.pause()) {
+                log.warn(
+                        "the recording ends at revision {} of {}. The next recorder saves the rest from etcd's history",
+                        watch.received(),
+                        last);
+                return;
+            }
+        }
+    }
+
+    /** Ends the recording. What is not saved is still in etcd's history. */
+    public void close() throws IOException {
+        if (sealed.isPresent()) {
+            sealed.get().batch().close();
+            sealed = Optional.empty();
+        }
+        if (recording.isPresent()) {
+            WatchReader ended = recording.get();
+            recording = Optional.empty();
+            ended.close();
+        }
+    }
+}

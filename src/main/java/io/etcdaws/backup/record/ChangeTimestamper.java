@@ -1,0 +1,182 @@
+package io.etcdaws.backup.record;
+
+import io.etcdaws.backup.rules.ChangeFileTimeBounds;
+import io.etcdaws.backup.rules.StoreClockReading;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.Evidence;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dates the changes, and collects the {@link ChangeFileTimeBounds} that prove their times. Its clock runs with the monotonic one, and is set only after
+ * a look at the store's. Thread-safe.
+ */
+final class ChangeTimestamper {
+    private static final Logger log = LoggerFactory.getLogger(ChangeTimestamper.class);
+
+    private static final int MOST_READS = 2000;
+    private static final Duration SMALLEST_STEP = Duration.ofMillis(250);
+    private static final Duration WHILE_CLOCKS_AGREE = Duration.ofMinutes(10);
+    private static final Duration WHILE_CLOCKS_DIFFER = Duration.ofMinutes(1);
+
+    /**
+     * The reads through a quorum that gave one revision, on the monotonic clock.
+     *
+     * @param watchedAfter the watch has kept up from that revision to this one
+     */
+    private record Read(long revision, Instant firstAnswered, Instant lastAsked, long watchedAfter) {
+        Read unwatched() {
+            return new Read(revision, firstAnswered, lastAsked, revision);
+        }
+    }
+
+    private final SnapshotRepository store;
+    private final RevisionFirstSeenTimes revisionFirstSeenTimes;
+    private final InstantSource wall;
+    private final InstantSource monotonic;
+    private final TreeMap<Long, Read> reads = new TreeMap<>();
+
+    /** Empty if the last read has failed. */
+    private Optional<Read> previous = Optional.empty();
+
+    private Duration offset;
+    private Optional<Duration> storeAhead = Optional.empty();
+    private Instant nextComparison = Instant.MIN;
+    private long dated;
+    private long datedFrom;
+
+    ChangeTimestamper(SnapshotRepository store, RevisionFirstSeenTimes revisionFirstSeenTimes, InstantSource wall, InstantSource monotonic) {
+        this.store = store;
+        this.revisionFirstSeenTimes = revisionFirstSeenTimes;
+        this.wall = wall;
+        this.monotonic = monotonic;
+        this.offset = Duration.between(monotonic.instant(), wall.instant());
+    }
+
+    synchronized Instant timeOf(Instant onMonotonicClock) {
+        return onMonotonicClock.plus(offset);
+    }
+
+    /** The time of a revision that the watch sends now. */
+    synchronized Instant date(long revision) {
+        Map.Entry<Long, Read> read = reads.ceilingEntry(revision);
+        if (read != null && ChangeFileTimeBounds.isLate(read.getValue().firstAnswered(), monotonic.instant())) {
+            reads.put(read.getKey(), read.getValue().unwatched());
+        }
+        dated = revision;
+        return timeOf(revisionFirstSeenTimes.timeOf(revision));
+    }
+
+    /** A read through a quorum has just given this revision. */
+    synchronized void confirmed(long revision, Instant asked) {
+        revisionFirstSeenTimes.saw(revision);
+        Instant now = monotonic.instant();
+        long watchedAfter = previous.filter(it -> ChangeFileTimeBounds.keptUp(it.lastAsked(), now))
+                .map(Read::revision)
+                .orElse(revision);
+        Read first = reads.getOrDefault(revision, new Read(revision, now, asked, watchedAfter));
+        previous = Optional.of(new Read(revision, first.firstAnswered(), asked, first.watchedAfter()));
+        reads.put(revision, previous.get());
+        if (reads.size() > MOST_READS) {
+            reads.pollFirstEntry();
+        }
+    }
+
+    synchronized void unconfirmed() {
+        previous = Optional.empty();
+    }
+
+    /** Whether one more read would prove the times up to this revision. */
+    synchronized boolean awaitsRead(long revision) {
+        return previous.filter(it -> it.revision() < revision).isPresent();
+    }
+
+    /** The new watch reads all that has happened so far from etcd's history. */
+    synchronized void watchBegins() {
+        reads.replaceAll((revision, read) -> read.unwatched());
+        previous = Optional.empty();
+    }
+
+    /** The next file still says how long the saved revision was the last. */
+    synchronized void saved(long revision) {
+        reads.headMap(revision).clear();
+        revisionFirstSeenTimes.forgetUpTo(revision);
+    }
+
+    /** Blocks while it asks the store for its time, if that is due. */
+    void compareClocks() {
+        Instant asked = monotonic.instant();
+        if (beginComparison(asked)) {
+            try {
+                Optional.of(new StoreClockReading(asked, store.now(), monotonic.instant()))
+                        .filter(StoreClockReading::isUsable)
+                        .ifPresent(this::setClock);
+            } catch (IOException e) {
+                log.debug("cannot read the store's clock", e); // The changes matter more than their times.
+            }
+        }
+    }
+
+    private synchronized boolean beginComparison(Instant now) {
+        if (isStep(wallOffset())) {
+            storeAhead = Optional.empty();
+        }
+        return storeAhead.isEmpty() || !now.isBefore(nextComparison);
+    }
+
+    private synchronized void setClock(StoreClockReading told) {
+        Duration chosen = told.choose(wallOffset(), offset);
+        if (isStep(chosen)) {
+            // The monotonic clock may have stood still, too.
+            reads.clear();
+            previous = Optional.empty();
+            datedFrom = dated + 1;
+        }
+        offset = chosen;
+        Duration ahead = told.aheadOf(offset);
+        if (!ahead.isZero() && storeAhead.orElse(Duration.ZERO).isZero()) {
+            log.warn(
+                    "the clocks of this node and of {} differ by {}, so --at refuses most times from now on. Correct the wrong one",
+                    store,
+                    Describe.duration(ahead.abs()));
+        }
+        storeAhead = Optional.of(ahead);
+        nextComparison = told.answered().plus(ahead.isZero() ? WHILE_CLOCKS_AGREE : WHILE_CLOCKS_DIFFER);
+    }
+
+    private Duration wallOffset() {
+        return Duration.between(monotonic.instant(), wall.instant());
+    }
+
+    private boolean isStep(Duration other) {
+        return other.minus(offset).abs().compareTo(SMALLEST_STEP) > 0;
+    }
+
+    /** For the file that ends with this revision. */
+    synchronized ChangeFileTimeBounds upTo(long last) {
+        List<ChangeFileTimeBounds.Watched> watched = new ArrayList<>();
+        List<Evidence> shown = new ArrayList<>();
+        for (Read read : reads.values()) {
+            if (read.watchedAfter() < Math.min(last, read.revision())) {
+                watched.add(new ChangeFileTimeBounds.Watched(read.watchedAfter() + 1, read.revision()));
+            }
+            if (read.revision() <= last) {
+                shown.add(Evidence.reached(read.revision(), timeOf(read.firstAnswered())));
+                shown.add(Evidence.notPassed(read.revision(), timeOf(read.lastAsked())));
+            }
+        }
+        return storeAhead
+                .map(ahead -> new ChangeFileTimeBounds(datedFrom, ahead, watched, shown))
+                .orElse(ChangeFileTimeBounds.UNPROVEN);
+    }
+}

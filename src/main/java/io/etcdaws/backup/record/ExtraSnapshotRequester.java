@@ -1,0 +1,86 @@
+package io.etcdaws.backup.record;
+
+import io.etcdaws.model.etcd.Database;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Asks for a snapshot when the changes alone would not give a good restore. Another job saves it, while the recording goes on. */
+public final class ExtraSnapshotRequester {
+    /**
+     * One request.
+     *
+     * @param users a snapshot that begins after the request has this version of the users and roles
+     * @param urgent whether the latest writes cannot be restored without the snapshot
+     */
+    public record Request(Instant at, String because, OptionalLong users, boolean urgent) {}
+
+    private final InstantSource monotonic;
+    private final List<Request> open = new ArrayList<>();
+    private OptionalLong usersSeen = OptionalLong.empty();
+    private OptionalLong usersSaved = OptionalLong.empty();
+
+    ExtraSnapshotRequester(InstantSource monotonic) {
+        this.monotonic = monotonic;
+    }
+
+    void add(String because) {
+        open.add(new Request(monotonic.instant(), because, usersSeen, isUrgent()));
+    }
+
+    void addUrgent(String because) {
+        open.add(new Request(monotonic.instant(), because, usersSeen, true));
+    }
+
+    boolean isUrgent() {
+        return latest().filter(Request::urgent).isPresent();
+    }
+
+    boolean isPending() {
+        return !open.isEmpty();
+    }
+
+    /** Returns the newest open request. Its snapshot also fulfills the earlier ones. */
+    public Optional<Request> latest() {
+        return isPending() ? Optional.of(open.get(open.size() - 1)) : Optional.empty();
+    }
+
+    public void fulfilled(Request request) {
+        if (open.contains(request) && request.users().isPresent()) {
+            usersSaved = request.users();
+        }
+        open.subList(0, open.lastIndexOf(request) + 1).clear();
+    }
+
+    /** Returns the version of the users and roles that a snapshot is known to have. */
+    OptionalLong usersSaved() {
+        return usersSaved;
+    }
+
+    OptionalLong usersSeen() {
+        return usersSeen;
+    }
+
+    /** Notes the version that the newest snapshot has. */
+    void usersWereSaved(long version) {
+        usersSaved = OptionalLong.of(version);
+        usersSeen = usersSaved;
+    }
+
+    /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. A snapshot that states no version proves no users. */
+    void sawUsers(long version) {
+        if (usersSeen.isEmpty() && Database.neverHadUsers(version)) {
+            usersWereSaved(version);
+        } else if (!usersSeen.equals(OptionalLong.of(version))) {
+            boolean known = usersSeen.isPresent();
+            usersSeen = OptionalLong.of(version);
+            add(
+                    known
+                            ? "etcd's users or roles have changed"
+                            : "the last snapshot may lack changes of etcd's users or roles");
+        }
+    }
+}

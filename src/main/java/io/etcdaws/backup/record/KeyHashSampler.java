@@ -1,0 +1,68 @@
+package io.etcdaws.backup.record;
+
+import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.Threads;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+
+/** Now and then asks the member for the hash of its keys, with which a restore proves its result. */
+final class KeyHashSampler {
+    private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
+
+    /** etcd reads all of its database for a hash. It spends at most this part of its time on that. */
+    private static final int PAUSE_PER_HASH = 300;
+
+    /** A hash that takes longer goes into a later file. */
+    private static final Duration WAIT = Duration.ofMillis(200);
+
+    private final InstantSource monotonic;
+    private Optional<CompletableFuture<Optional<RecordedKeyHash>>> asked = Optional.empty();
+    private volatile Instant next = Instant.MIN;
+
+    KeyHashSampler(InstantSource monotonic) {
+        this.monotonic = monotonic;
+    }
+
+    /** A hash of this or an earlier revision, if one is due and ready. */
+    Optional<RecordedKeyHash> upTo(long revision, ChangeSource member) {
+        Instant start = monotonic.instant();
+        if (asked.isEmpty() && !start.isBefore(next)) {
+            asked = Optional.of(member.hash(revision)
+                    .handle((answer, failure) -> {
+                        pauseAfter(start);
+                        return failure == null
+                                ? Optional.of(new RecordedKeyHash(revision, answer.compacted(), answer.hash()))
+                                : Optional.<RecordedKeyHash>empty();
+                    })
+                    .toCompletableFuture());
+        }
+        if (asked.isEmpty() || !arrives(asked.get())) {
+            return Optional.empty();
+        }
+        Optional<RecordedKeyHash> hash = asked.get().join();
+        asked = Optional.empty();
+        // Versions of etcd disagree about the hash of the revision at which they have compacted.
+        return hash.filter(it -> it.compacted() < it.revision());
+    }
+
+    /** The caller has taken changes from the watch, and must keep them even if its work is cancelled. */
+    private static boolean arrives(CompletableFuture<?> hash) {
+        try {
+            return Threads.endsWithin(hash, WAIT);
+        } catch (CancellationException e) {
+            return false;
+        }
+    }
+
+    private void pauseAfter(Instant start) {
+        Duration took = Duration.between(start, monotonic.instant());
+        next = start.plus(Collections.max(List.of(SHORTEST_PAUSE, took.multipliedBy(PAUSE_PER_HASH))));
+    }
+}

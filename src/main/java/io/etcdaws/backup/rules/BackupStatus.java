@@ -1,0 +1,82 @@
+package io.etcdaws.backup.rules;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/**
+ * What a node knows about its cluster's backups.
+ *
+ * @param location where snapshots are kept; empty if none are saved
+ * @param newest the newest good snapshot; empty if there is none, or if the location could not be read yet
+ * @param condition what an operator should do about them, if anything
+ */
+public record BackupStatus(Optional<String> location, Optional<SnapshotPosition> newest, Optional<Condition> condition) {
+    /** No snapshot location is configured. */
+    public static final BackupStatus NOT_CONFIGURED = new BackupStatus(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new Condition(
+                    Kind.NO_BACKUPS,
+                    "there are no backups of etcd's data",
+                    "set etcd-aws.snapshot.location (ETCD_AWS_SNAPSHOT_LOCATION), for example to s3://bucket/prefix")));
+
+    private static final int MISSED = 3;
+
+    /**
+     * The state after an attempt to save a snapshot.
+     *
+     * @param interval how often one is due
+     * @param problem why the attempt failed; empty if it did not
+     * @param failedDrill why the last drill failed; empty if it did not
+     */
+    public static BackupStatus after(
+            Instant now,
+            Duration interval,
+            String location,
+            Optional<SnapshotPosition> newest,
+            Optional<String> problem,
+            Optional<String> failedDrill) {
+        boolean outdated = newest.map(snapshot -> Duration.between(snapshot.takenAt(), now))
+                .map(age -> age.compareTo(interval.multipliedBy(MISSED)) >= 0)
+                .orElse(problem.isPresent());
+        Optional<Condition> condition =
+                outdated ? Optional.of(failing(newest, problem)) : failedDrill.map(BackupStatus::drillFailed);
+        return new BackupStatus(Optional.of(location), newest, condition);
+    }
+
+    public static Condition drillFailed(String why) {
+        return new Condition(
+                Kind.DRILL_FAILED,
+                "a snapshot could not be restored in a drill: " + why,
+                Fix.of("correct this, then run a drill", OwnCommand.VERIFY_SNAPSHOT));
+    }
+
+    public static Condition drillSkipped(String why) {
+        return new Condition(
+                Kind.DRILL_SKIPPED,
+                "the backup is not proven, because the restore drill was skipped: " + why,
+                Fix.of(
+                                "correct this. On a stack, SystemVolumeSize gives more space, and InstanceType more memory. Then save a snapshot",
+                                OwnCommand.SAVE_SNAPSHOT)
+                        .then("then run a drill", OwnCommand.VERIFY_SNAPSHOT));
+    }
+
+    private static Condition failing(Optional<SnapshotPosition> newest, Optional<String> problem) {
+        String since = newest.map(snapshot ->
+                        "the last snapshot is from " + snapshot.takenAt().truncatedTo(ChronoUnit.SECONDS))
+                .orElse("there is no snapshot yet");
+        return new Condition(
+                Kind.BACKUPS_FAILING,
+                "backups are failing, and " + since + ": " + problem.orElse("no node saves snapshots"),
+                problem.isPresent()
+                        ? Fix.of("correct this, then save a snapshot", OwnCommand.SAVE_SNAPSHOT)
+                        : Fix.of("look for the reason on each node", ToolCommand.LOG_OF_PERIODIC_MODE));
+    }
+}

@@ -1,0 +1,67 @@
+package io.etcdaws.backup.rules;
+
+import io.etcdaws.model.etcd.Evidence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the times in a file of changes prove.
+ *
+ * @param datedFrom the first revision whose time is from a clock that was compared with the store's
+ * @param storeAhead how far the store's clock differed; zero if the two agreed
+ * @param watched the revisions that were seen as soon as they were made
+ * @param reads what reads through a quorum have shown
+ */
+public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Watched> watched, List<Evidence> reads) {
+    public static final ChangeFileTimeBounds UNPROVEN = new ChangeFileTimeBounds(Long.MAX_VALUE, Duration.ZERO, List.of(), List.of());
+
+    /** A member can lag this long between two reads without being noticed. */
+    private static final Duration BETWEEN_READS = Duration.ofSeconds(3);
+
+    private static final Duration FOR_THE_WATCH = Duration.ofMillis(500);
+
+    public record Watched(long first, long last) {}
+
+    /** Whether two reads through a quorum show that the member and the recorder kept up between them. */
+    public static boolean keptUp(Instant firstAsked, Instant nextAnswered) {
+        return !nextAnswered.isAfter(firstAsked.plus(BETWEEN_READS));
+    }
+
+    /** Whether the watch sent a revision long after a read had shown it. */
+    public static boolean isLate(Instant read, Instant sent) {
+        return sent.isAfter(read.plus(FOR_THE_WATCH));
+    }
+
+    /** From some revisions of the file, each with its time. */
+    public List<Evidence> evidence(List<Evidence> seen) {
+        Stream<Evidence> ofChanges = seen.stream()
+                .filter(it -> it.revision() >= datedFrom)
+                .flatMap(it -> wasWatched(it.revision()) ? Stream.of(it, it.endOfPrevious()) : Stream.of(it));
+        return Stream.concat(ofChanges, reads.stream())
+                .map(it -> it.orAt(it.at().plus(storeAhead)))
+                .toList();
+    }
+
+    private boolean wasWatched(long revision) {
+        return watched.stream().anyMatch(it -> it.first() <= revision && revision <= it.last());
+    }
+
+    /**
+     * Earlier versions saved only when they saw a revision. Several revisions with one time after a pause were read late, or after a step of
+     * the clock.
+     */
+    public static List<Evidence> ofEarlierVersion(List<Evidence> seen) {
+        Stream<Evidence> watched = seen.stream()
+                .filter(it -> seen.stream()
+                                .noneMatch(next -> next.revision() > it.revision()
+                                        && next.at().equals(it.at()))
+                        || seen.stream()
+                                .anyMatch(last -> last.revision() == it.revision() - 1
+                                        && last.at().isBefore(it.at())
+                                        && keptUp(last.at(), it.at())));
+        return Stream.concat(seen.stream(), watched.map(Evidence::endOfPrevious))
+                .toList();
+    }
+}

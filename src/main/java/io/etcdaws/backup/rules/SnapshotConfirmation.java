@@ -1,0 +1,60 @@
+package io.etcdaws.backup.rules;
+
+import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
+import java.util.Optional;
+
+/** What the hashes of the other members say about a snapshot. Its checksum cannot show a value that was already wrong on the disk. */
+public sealed interface SnapshotConfirmation {
+    SnapshotConfirmation ALONE = new Unconfirmed("no other member served");
+
+    /** This other member had the same keys. */
+    record Confirmed(MemberId by) implements SnapshotConfirmation {}
+
+    /** The snapshot still counts as a backup, because there may be no better one. The reason follows "because". */
+    record Unconfirmed(String why) implements SnapshotConfirmation {}
+
+    /** A majority had other keys, so the snapshot is suspect. */
+    record Refuted() implements SnapshotConfirmation {}
+
+    /** Judges a snapshot by a comparison that began after the member had sent all of it. */
+    static SnapshotConfirmation of(MemberId saver, long revision, Comparison comparison) {
+        Optional<Comparison.Reading> own = comparison.readings().stream()
+                .filter(it -> it.member().id().equals(saver))
+                .findFirst();
+        if (own.isEmpty()) {
+            return new Unconfirmed("the member that saved it gave no hash");
+        }
+        Member member = own.get().member();
+        if (comparison.differing().contains(member)) {
+            return new Refuted();
+        }
+        if (comparison.disputing().contains(member)) {
+            return new Unconfirmed("another member had different data, and no majority decided which is right");
+        }
+        if (own.get().compacted() > revision) {
+            return new Unconfirmed("etcd compacted its history while the snapshot was saved");
+        }
+        return comparison.readings().stream()
+                .filter(it -> it.member().voter() && !it.member().equals(member) && it.agreesWith(own.get()))
+                .findFirst()
+                .<SnapshotConfirmation>map(it -> new Confirmed(it.member().id()))
+                .orElseGet(() -> new Unconfirmed("no other member gave a hash that could be compared"));
+    }
+
+    /**
+     * A stopped etcd gives no hash, but its files are no better than the snapshot that it sent last.
+     *
+     * @param earlier of the group's snapshots, the newest first
+     */
+    static SnapshotConfirmation ofStopped(MemberId saver, List<SnapshotProvenance> earlier) {
+        return earlier.stream()
+                        .filter(it -> it.member().equals(Optional.of(saver)))
+                        .limit(1)
+                        .anyMatch(SnapshotProvenance::suspect)
+                ? new Refuted()
+                : new Unconfirmed("its etcd was stopped for a shutdown");
+    }
+}

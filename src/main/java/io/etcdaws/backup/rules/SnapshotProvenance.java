@@ -1,0 +1,104 @@
+package io.etcdaws.backup.rules;
+
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Which member a snapshot is from, and whether its data can be trusted. All times are the store's.
+ *
+ * @param member empty if an earlier version has saved it
+ * @param agreedAt when the member had last agreed with a majority, as far as its node knew
+ * @param suspect whether the member was found to differ, and had not agreed since this snapshot
+ * @param confirmation empty if an earlier version has saved it, or if it was refuted
+ * @param clusterTag the {@code group.cluster-tag} of its cluster; empty if an earlier version has saved it
+ */
+public record SnapshotProvenance(
+        Optional<MemberId> member,
+        Optional<Instant> agreedAt,
+        boolean suspect,
+        Optional<SnapshotConfirmation> confirmation,
+        Optional<String> clusterTag) {
+    public static final SnapshotProvenance UNKNOWN =
+            new SnapshotProvenance(Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty());
+
+    /** Follows "because". */
+    public static final String WHY_SUSPECT =
+            "the data of the member that saved it was found to differ from that of the majority";
+
+    /** S3 tells its time in whole seconds. */
+    private static final Duration INACCURACY = Duration.ofSeconds(2);
+
+    /** Of a member that has last agreed at this time, if that is known. */
+    public static SnapshotProvenance agreed(Optional<Instant> at) {
+        return new SnapshotProvenance(Optional.empty(), at, false, Optional.empty(), Optional.empty());
+    }
+
+    /** Of this node's member, for a snapshot that is saved even if it differs. */
+    public static SnapshotProvenance of(Observation seen, Agreement agreement) {
+        return seen.identity().filter(agreement.orNotedIn(seen)::differs).isPresent() ? UNKNOWN.asSuspect() : UNKNOWN;
+    }
+
+    public SnapshotProvenance savedBy(MemberId saver) {
+        return new SnapshotProvenance(Optional.of(saver), agreedAt, suspect, confirmation, clusterTag);
+    }
+
+    public SnapshotProvenance withClusterTag(Optional<String> key) {
+        return new SnapshotProvenance(member, agreedAt, suspect, confirmation, key);
+    }
+
+    public SnapshotProvenance with(SnapshotConfirmation found) {
+        return found instanceof SnapshotConfirmation.Refuted
+                ? asSuspect()
+                : new SnapshotProvenance(member, agreedAt, suspect, Optional.of(found), clusterTag);
+    }
+
+    public Optional<MemberId> confirmedBy() {
+        return confirmation.map(it -> it instanceof SnapshotConfirmation.Confirmed confirmed ? confirmed.by() : null);
+    }
+
+    public Optional<String> whyUnconfirmed() {
+        return confirmation.map(it -> it instanceof SnapshotConfirmation.Unconfirmed unconfirmed ? unconfirmed.why() : null);
+    }
+
+    /** The end of a line about the snapshot; empty if there is no doubt. */
+    public String remark() {
+        return suspect
+                ? ", suspect: " + WHY_SUSPECT
+                : whyUnconfirmed().map(why -> ", unconfirmed: " + why).orElse("");
+    }
+
+    /** Whether a member that differs now has saved these changes before it last agreed. Without a time, it never did. */
+    public static boolean isTrusted(ChangeFileName saved, Optional<Instant> agreedAt) {
+        return agreedAt.filter(saved.at()::isBefore).isPresent();
+    }
+
+    /** What a mark says about recorded changes. */
+    public static String describeSuspect(ChangeFileName revisions) {
+        return "the recorded revisions " + revisions.first() + " to " + revisions.last()
+                + " are suspect, because the data of the member that they came from was found to differ from that of the majority";
+    }
+
+    public SnapshotProvenance asSuspect() {
+        return new SnapshotProvenance(member, agreedAt, true, confirmation, clusterTag);
+    }
+
+    /**
+     * From when on such a snapshot of a member that differs is suspect.
+     *
+     * @param remembered when it last agreed. A process that has just started does not know that, but the snapshots do. It is too late if
+     *     the store's clock has jumped since, so it does not clear a snapshot that nobody has confirmed
+     */
+    public Instant suspectFrom(Optional<Instant> remembered, List<SnapshotProvenance> ofItsSnapshots) {
+        Optional<Instant> confirmed = whyUnconfirmed().isEmpty() ? remembered : Optional.empty();
+        return Stream.concat(confirmed.stream(), ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
+                .max(Instant::compareTo)
+                .map(last -> last.minus(INACCURACY))
+                .orElse(Instant.MIN);
+    }
+}

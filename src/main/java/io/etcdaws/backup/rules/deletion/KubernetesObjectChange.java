@@ -1,0 +1,12 @@
+package io.etcdaws.backup.rules.deletion;
+
+import io.etcdaws.backup.rules.namespace.KubernetesObject;
+import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import java.util.Optional;
+
+/**
+ * A write or the deletion of a Kubernetes object.
+ *
+ * @param written the object after a write; empty for a deletion
+ */
+public record KubernetesObjectChange(ChangeTimestamp timestamp, KubernetesObjectKey key, Optional<KubernetesObject> written, boolean created) {}

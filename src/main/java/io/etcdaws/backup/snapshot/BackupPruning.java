@@ -1,0 +1,172 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.ChangeRetention;
+import io.etcdaws.backup.rules.SnapshotPosition;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The snapshots and the recorded changes of a group that are no longer needed. Blocks. */
+public final class BackupPruning {
+    /** Some files of changes. */
+    public record Changes(String cluster, long files, long lastRevision) {
+        @Override
+        public String toString() {
+            return Describe.count((int) files, "file") + " with the changes of " + cluster + " up to revision "
+                    + lastRevision;
+        }
+    }
+
+    private interface Action {
+        void apply(ChangeFileDirectory files, List<ChangeFileName> some, Consumer<ChangeFileName> done) throws IOException;
+    }
+
+    private final SnapshotRepository snapshots;
+    private final SnapshotCatalog catalog;
+    private final Map<ClusterId, ChangeRetention> recorded = new LinkedHashMap<>();
+    private final List<SnapshotId> unneeded;
+
+    /** Reads the descriptions, and deletes nothing yet. Any moment of the {@code retention} stays restorable. */
+    public BackupPruning(SnapshotRepository snapshots, Duration retention, Instant now) throws IOException {
+        this(snapshots, snapshots.catalog(), retention, now);
+    }
+
+    /** The same with descriptions that were just read. */
+    public BackupPruning(SnapshotRepository snapshots, SnapshotCatalog catalog, Duration retention, Instant now) throws IOException {
+        this.snapshots = snapshots;
+        this.catalog = catalog;
+        Set<SnapshotId> withData = snapshots.dataFiles();
+        List<SnapshotPosition> points = catalog.readable().stream()
+                .filter(it -> !it.isSuspect() && withData.contains(it.id()))
+                .map(Snapshot::point)
+                .toList();
+        for (ClusterId cluster : catalog.clusters()) {
+            if (snapshots.changesOf(cluster).exist()) {
+                recorded.put(cluster, ChangeRetention.of(cluster, points, retention, now));
+            }
+        }
+        List<SnapshotId> expired = new ArrayList<>(snapshots.unneeded(catalog, now));
+        recorded.values().forEach(it -> expired.removeAll(it.snapshots()));
+        this.unneeded = List.copyOf(expired);
+    }
+
+    /** The newest first. */
+    public List<SnapshotId> unneededSnapshots() {
+        return unneeded;
+    }
+
+    /** With the time at which it was taken, if its description can be read. */
+    public String describe(SnapshotId id) {
+        return catalog.readable().stream()
+                .filter(it -> it.id().equals(id))
+                .findFirst()
+                .map(it -> it.point().toString())
+                .orElseGet(id::toString);
+    }
+
+    /** Of each cluster that has some. */
+    public List<Changes> unneededChanges() throws IOException {
+        List<Changes> found = new ArrayList<>();
+        for (ClusterId cluster : recorded.keySet()) {
+            forUnneeded(cluster, (files, some, done) -> some.forEach(done), found::add, () -> {});
+        }
+        return found;
+    }
+
+    /** The snapshots that cannot be read. They are kept. */
+    public Optional<IOException> problem() {
+        return catalog.problem();
+    }
+
+    /** Deletes what is no longer needed, and tells what it was. Fails at the end if something could not be deleted or read. */
+    public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges) throws IOException {
+        delete(deleted, deletedChanges, () -> {});
+    }
+
+    /** The same, but it also tells of each single file of changes. */
+    public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges, Runnable deletedFile)
+            throws IOException {
+        Optional<IOException> failure = problem();
+        for (ClusterId cluster : recorded.keySet()) {
+            try {
+                forUnneeded(cluster, ChangeFileDirectory::delete, deletedChanges, deletedFile);
+            } catch (IOException e) {
+                failure = Optional.of(new IOException(
+                        "cannot delete the changes that are no longer needed: " + e.getMessage(), e.getCause()));
+            }
+        }
+        snapshots.delete(unneeded, deleted);
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** The oldest first, and only until one fails: an interruption leaves no hole, and a store that refuses is not asked thousands of times. */
+    private void forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done, Runnable doneFile)
+            throws IOException {
+        ChangeRetention retention = Objects.requireNonNull(recorded.get(cluster));
+        ChangeFileDirectory files = snapshots.changesOf(cluster);
+        Sweep sweep = new Sweep(files, action, doneFile);
+        try {
+            files.visitAfter(0, file -> {
+                sweep.releaseHeld();
+                sweep.held = Optional.of(file).filter(it -> !retention.needs(it));
+                return sweep.held.isPresent();
+            });
+            if (!retention.keepsLastFile()) {
+                sweep.releaseHeld();
+            }
+            sweep.applyToReleased();
+        } finally {
+            if (sweep.count > 0) {
+                done.accept(new Changes(cluster.toString(), sweep.count, sweep.lastRevision));
+            }
+        }
+    }
+
+    /** Collects files for one request. It holds each file back until it is known whether it is the last one. */
+    private static final class Sweep {
+        private final ChangeFileDirectory files;
+        private final Action action;
+        private final Runnable doneFile;
+        private final List<ChangeFileName> released = new ArrayList<>();
+        private Optional<ChangeFileName> held = Optional.empty();
+        private long count;
+        private long lastRevision;
+
+        Sweep(ChangeFileDirectory files, Action action, Runnable doneFile) {
+            this.files = files;
+            this.action = action;
+            this.doneFile = doneFile;
+        }
+
+        void releaseHeld() throws IOException {
+            held.ifPresent(released::add);
+            if (released.size() == SnapshotStore.DELETED_AT_ONCE) {
+                applyToReleased();
+            }
+        }
+
+        void applyToReleased() throws IOException {
+            action.apply(files, released, file -> {
+                count++;
+                lastRevision = Math.max(lastRevision, file.last());
+                doneFile.run();
+            });
+            released.clear();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.Retry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Saves a snapshot now, while other nodes may do the same. The store keeps only one of those that begin in the same second. */
+public final class OnDemandSnapshotSaver {
+    private static final int ATTEMPTS = 3;
+    private static final Duration UNTIL_NEXT_NAME = Duration.ofSeconds(1);
+
+    private OnDemandSnapshotSaver() {}
+
+    /** Blocks until the store has a snapshot with all that the member has now. */
+    public static Snapshot save(SnapshotRepository snapshots, Supplier<CompletionStage<MemberSnapshot>> stream)
+            throws IOException {
+        return write(snapshots, () -> EtcdException.await(stream.get()));
+    }
+
+    /** The same for data that no longer changes. Empty if the store has a snapshot with all of it, or if it has never had a key. */
+    public static Optional<Snapshot> saveIfNewer(
+            SnapshotRepository snapshots, List<Snapshot> ofItsCluster, SnapshotRepository.Origin<IOException> stopped)
+            throws IOException {
+        try (MemberSnapshot data = stopped.open()) {
+            long saved =
+                    ofItsCluster.stream().mapToLong(Snapshot::revision).max().orElse(1);
+            return data.revision() > saved ? Optional.of(write(snapshots, stopped)) : Optional.empty();
+        }
+    }
+
+    private static Snapshot write(SnapshotRepository snapshots, SnapshotRepository.Origin<IOException> origin) throws IOException {
+        // This may be the last copy of the data, which matters more than the growth of etcd's database.
+        SnapshotWriter writer = snapshots.writer().withoutTimeout();
+        Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
+        do {
+            Instant now = snapshots.now();
+            SnapshotWriter.Result result = writer.save(origin, now, now);
+            if (result.lacksNothing()) {
+                return result.snapshot();
+            }
+        } while (retry.pause());
+        throw new IOException("other nodes are saving snapshots at the same time");
+    }
+}

@@ -1,0 +1,46 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import java.io.IOException;
+
+/** Proves that a snapshot can be restored, without touching the cluster. Blocks. */
+@FunctionalInterface
+public interface RestoreDrill {
+    /**
+     * Restores a snapshot and checks the result.
+     *
+     * @param seen this node's observation; the restored keys are compared with those of the members that it has seen
+     * @return what was found, for people
+     * @throws IOException if the snapshot cannot be restored, or holds other keys than the cluster
+     */
+    String run(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped;
+
+    /** This machine cannot do it now, or the cluster has nothing to compare with. The drill has neither passed nor failed. */
+    class Skipped extends Exception implements Problem.Source {
+        private final transient Fix fix;
+
+        public Skipped(String reason) {
+            this(reason, Fix.NONE);
+        }
+
+        /** The message is only the reason, because a condition has a fix of its own. */
+        public Skipped(String reason, Fix fix) {
+            super(reason);
+            this.fix = fix;
+        }
+
+        @Override
+        public Problem problem() {
+            return new Problem(String.valueOf(getMessage()), fix);
+        }
+    }
+
+    /** The snapshot was restored, but no member could confirm its keys. That is usual while a cluster forms, or just after a compaction. */
+    final class NotCompared extends Skipped {
+        public NotCompared(String reason, Fix fix) {
+            super(reason, fix);
+        }
+    }
+}

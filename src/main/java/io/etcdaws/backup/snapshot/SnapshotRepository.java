@@ -1,0 +1,580 @@
+package io.etcdaws.backup.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcdaws.backup.rules.BackupOwnershipRules;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.SnapshotRetention;
+import io.etcdaws.backup.rules.SnapshotPosition;
+import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.OrderedParallelFetch;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.files.FileTooLargeException;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots of one auto scaling group. Below its location, the store holds two files for each:
+ *
+ * <pre>
+ * GROUP/CLUSTER/TIME.db.gz   what etcd streamed, compressed: its database, followed by the database's SHA-256
+ * GROUP/CLUSTER/TIME.json    the description, {@link Snapshot}. It is written last: without it, the snapshot does not count
+ * </pre>
+ *
+ * <p>One more, {@code GROUP/CLUSTER/TIME.drilled}, names the snapshot that was last restored by a {@link RestoreDrill}. If a drill has failed
+ * since, {@code GROUP/CLUSTER/TIME.failed} says why. See also {@link SuspectSnapshotMarkers}.
+ */
+public final class SnapshotRepository {
+    public static final String READING_CATALOG = "Reading the descriptions of the snapshots";
+
+    static final String DATA = ".db.gz";
+    static final String DESCRIPTION = ".json";
+    static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
+    /** An interruption leaves at most this many files of data without a description, until the next pruning. */
+    private static final int DELETED_AT_ONCE = 100;
+
+    private static final String DRILLED = ".drilled";
+    private static final String FAILED = ".failed";
+    private static final Comparator<SnapshotId> NEWEST_FIRST =
+            Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
+
+    private final GroupBackupLocation group;
+    private final SnapshotStore store;
+    private final String prefix;
+    private final boolean beforeRestore;
+    private final Function<MemberSnapshot, SnapshotProvenance> provenance;
+    private final SuspectSnapshotMarkers marks;
+
+    /** Of all snapshots. They are only read for a listing of the past, which does not change. */
+    private @Nullable List<DataStateVersion> versions;
+
+    private SnapshotRepository(GroupBackupLocation group, boolean beforeRestore, Function<MemberSnapshot, SnapshotProvenance> provenance) {
+        this.group = group;
+        this.store = group.store();
+        this.prefix = group.directory();
+        this.provenance = provenance;
+        this.marks = new SuspectSnapshotMarkers(store, prefix);
+        this.beforeRestore = beforeRestore;
+    }
+
+    /** Those of all clusters in the group's directory. */
+    public static SnapshotRepository of(SnapshotStore store, String group) {
+        return of(new GroupBackupLocation(store, group));
+    }
+
+    /** Those of this node's cluster and its predecessors, without those of another cluster that shares the group. */
+    public static SnapshotRepository of(SnapshotStore store, Observation seen) {
+        return of(new GroupBackupLocation(store, seen.group().name()).ownedBy(BackupOwnershipRules.of(seen)));
+    }
+
+    static SnapshotRepository of(GroupBackupLocation group) {
+        return new SnapshotRepository(group, false, any -> SnapshotProvenance.UNKNOWN);
+    }
+
+    public GroupBackupLocation group() {
+        return group;
+    }
+
+    /** The same, but what it saves is marked as the state before a restore. */
+    public SnapshotRepository beforeRestore() {
+        return new SnapshotRepository(group, true, provenance);
+    }
+
+    /** The same, but what it saves has this provenance, and is confirmed by other members. */
+    public SnapshotRepository from(SnapshotProvenance member, SnapshotConfirmer confirmer) {
+        return new SnapshotRepository(group, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
+    }
+
+    /** The changes that were recorded between the snapshots of a cluster. */
+    public ChangeFileDirectory changesOf(ClusterId cluster) {
+        return new ChangeFileDirectory(store, prefix, cluster, revision -> firstRevisionFrom(cluster, revision));
+    }
+
+    /** Empty if no snapshot has that revision or a later one, or if one that cannot be read may have. */
+    private synchronized OptionalLong firstRevisionFrom(ClusterId cluster, long revision) throws IOException {
+        if (versions == null) {
+            SnapshotCatalog all = catalog();
+            versions = all.problem().isPresent()
+                    ? List.of()
+                    : all.readable().stream().map(Snapshot::version).toList();
+        }
+        return versions.stream()
+                .filter(it -> it.isOf(cluster) && it.revision() >= revision)
+                .mapToLong(DataStateVersion::revision)
+                .min();
+    }
+
+    /** The clusters that have a directory for changes. */
+    public List<ClusterId> recordedClusters() throws IOException {
+        return store.directories(ChangeFileDirectory.directoryOf(prefix)).stream()
+                .flatMap(name -> SnapshotId.clusterOf(name).stream())
+                .filter(group::has)
+                .toList();
+    }
+
+    /** The cluster with the newest file of a snapshot, usable or not. Without such a file, any cluster that has recorded changes. */
+    public Optional<ClusterId> latestCluster() throws IOException {
+        Optional<ClusterId> saved = ids(any -> true).map(SnapshotId::cluster).findFirst();
+        return saved.isPresent() ? saved : recordedClusters().stream().findFirst();
+    }
+
+    /** For messages: where the changes of all clusters belong. */
+    public String placeOfChanges() {
+        return urlOf(ChangeFileDirectory.directoryOf(prefix));
+    }
+
+    private String urlOf(String name) {
+        return store.toString().replaceFirst("/$", "") + "/" + name;
+    }
+
+    /** The names of all snapshots, readable or not, the newest first. */
+    public List<SnapshotId> list() throws IOException {
+        return ids(SnapshotRepository::isSnapshot).toList();
+    }
+
+    private static boolean isSnapshot(String ending) {
+        return ending.equals(DESCRIPTION) || isUnknown(ending);
+    }
+
+    /** Reads all descriptions. */
+    public SnapshotCatalog catalog() throws IOException {
+        return catalog(new Progress(READING_CATALOG));
+    }
+
+    /** The same, for a command that shows how far it has come. */
+    public SnapshotCatalog catalog(Progress progress) throws IOException {
+        Map<ClusterId, IOException> unlisted = new LinkedHashMap<>();
+        List<String> names = store.list(
+                prefix,
+                (name, failure) -> SnapshotId.clusterOf(name.substring(prefix.length()))
+                        .filter(group::has)
+                        .ifPresent(cluster -> unlisted.putIfAbsent(cluster, failure)));
+        List<Snapshot> readable = new ArrayList<>();
+        List<SnapshotCatalog.Unreadable> unreadable = new ArrayList<>();
+        Set<SnapshotId> marked = marks.in(names);
+        List<SnapshotId> ids = ids(names, SnapshotRepository::isSnapshot).toList();
+        progress.counting("snapshots", OptionalLong.of(ids.size()));
+        OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::describe, (id, found) -> {
+            found.snapshot()
+                    .map(it -> marked.contains(id) ? it.asSuspect() : it)
+                    .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
+                    .ifPresent(readable::add);
+            found.failure().ifPresent(it -> unreadable.add(new SnapshotCatalog.Unreadable(id, it)));
+            progress.advance(1);
+        });
+        group.filter().ifPresent(it -> it.correctBy(readable));
+        readable.removeIf(it -> !group.has(it.id().cluster()));
+        unreadable.removeIf(it -> !group.has(it.id().cluster()));
+        return new SnapshotCatalog(readable, unreadable, unlisted);
+    }
+
+    private record Description(Optional<Snapshot> snapshot, Optional<IOException> failure) {}
+
+    private Description describe(SnapshotId id) {
+        try {
+            return new Description(find(id), Optional.empty());
+        } catch (IOException e) {
+            return new Description(Optional.empty(), Optional.of(e));
+        }
+    }
+
+    /** Passes on the descriptions of those snapshots that can be read, in their order. */
+    public void visitReadable(List<SnapshotId> ids, Consumer<Snapshot> visitor) throws IOException {
+        OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::readable, (id, found) -> found.ifPresent(visitor));
+    }
+
+    /** The last description of a cluster by its name that is not damaged. Fails if the store does not answer. */
+    Optional<Snapshot> newestDescription(ClusterId cluster) throws IOException {
+        for (SnapshotId id :
+                ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals).toList()) {
+            Description found = describe(id);
+            if (found.failure().filter(AwsFailure::mayPass).isPresent()) {
+                throw found.failure().get();
+            }
+            if (found.snapshot().isPresent()) {
+                return found.snapshot();
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The keys that the newest snapshots of some clusters name, sorted. Fails if the store does not answer. */
+    Set<String> clusterTagsOf(List<ClusterId> clusters) throws IOException {
+        Set<String> keys = new TreeSet<>();
+        for (ClusterId cluster : clusters) {
+            try {
+                clusterTagOf(cluster).ifPresent(keys::add);
+            } catch (IOException e) {
+                // A fault that stays also hides this cluster from the catalog, which reports it.
+                if (AwsFailure.mayPass(e)) {
+                    throw e;
+                }
+            }
+        }
+        return keys;
+    }
+
+    /** The {@code group.cluster-tag} that a cluster's newest snapshot names. */
+    Optional<String> clusterTagOf(ClusterId cluster) throws IOException {
+        return newestDescription(cluster).flatMap(it -> it.provenance().clusterTag());
+    }
+
+    /**
+     * The snapshots that have a file with data, with or without a description. The {@link #catalog} names the
+     * clusters that are left out.
+     */
+    public Set<SnapshotId> dataFiles() throws IOException {
+        return ids(store.list(prefix, (name, failure) -> {}), DATA::equals).collect(Collectors.toSet());
+    }
+
+    /** Whether the store hands out the data file of a snapshot. */
+    public boolean hasData(SnapshotId id) {
+        try {
+            store.tryToRead(prefix + id + DATA);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    public String urlOfData(SnapshotId id) {
+        return store + "/" + prefix + id + DATA;
+    }
+
+    /** For messages: where the snapshots are. */
+    @Override
+    public String toString() {
+        return urlOf(prefix);
+    }
+
+    /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. */
+    public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
+        return newest(unmarked().filter(id -> id.cluster().equals(cluster)), now)
+                .map(SnapshotPosition::id);
+    }
+
+    /** The same of any cluster. */
+    public Optional<SnapshotId> newest(Instant now) throws IOException {
+        return newest(unmarked(), now).map(SnapshotPosition::id);
+    }
+
+    public Optional<SnapshotPosition> newest(Stream<SnapshotId> ids, Instant now) {
+        return ids.filter(id -> !id.at().isAfter(now))
+                .flatMap(id -> readable(id).stream())
+                .filter(it -> !it.isSuspect())
+                .findFirst()
+                .map(Snapshot::point);
+    }
+
+    /** The snapshots with both files and without a mark, the newest first. */
+    public Stream<SnapshotId> unmarked() throws IOException {
+        List<String> names = store.list(prefix);
+        Set<SnapshotId> marked = marks.in(names);
+        Set<SnapshotId> withData = ids(names, DATA::equals).collect(Collectors.toSet());
+        return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
+    }
+
+    /** The snapshot of this name, unless it cannot be read or is suspect. */
+    Optional<Snapshot> trusted(SnapshotId id) throws IOException {
+        return marks.has(id) ? Optional.empty() : readable(id).filter(it -> !it.isSuspect());
+    }
+
+    /**
+     * Marks the snapshots that a member has saved since it last agreed with the others, and returns them.
+     *
+     * @param agreedAt by the store's clock
+     */
+    public List<SnapshotId> markSuspect(Identity differing, Optional<Instant> agreedAt) throws IOException {
+        List<Snapshot> own = catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(differing.cluster()))
+                .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
+                .toList();
+        List<SnapshotProvenance> all = own.stream().map(Snapshot::provenance).toList();
+        List<SnapshotId> suspect = own.stream()
+                .filter(it -> !it.isSuspect()
+                        && !it.takenAt().isBefore(it.provenance().suspectFrom(agreedAt, all)))
+                .map(Snapshot::id)
+                .toList();
+        for (SnapshotId id : suspect) {
+            store.writeText(
+                    prefix + SuspectSnapshotMarkers.nameOf(id), id + " is suspect, because " + SnapshotProvenance.WHY_SUSPECT + "\n");
+        }
+        return suspect;
+    }
+
+    /** The description of a snapshot; empty if there is none that can be read. */
+    public Optional<Snapshot> readable(SnapshotId id) {
+        try {
+            return find(id);
+        } catch (IOException e) {
+            return Optional.empty(); // prune reports it.
+        }
+    }
+
+    /** The snapshots that have a file with such an ending. */
+    private Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
+        return ids(store.list(prefix), ending);
+    }
+
+    private Stream<SnapshotId> ids(List<String> names, Predicate<String> ending) {
+        return names.stream()
+                .map(name -> name.substring(prefix.length()).split("\\.", 2))
+                .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
+                .flatMap(parts -> SnapshotId.parse(parts[0]).stream())
+                .filter(id -> group.has(id.cluster()))
+                .distinct()
+                .sorted(NEWEST_FIRST);
+    }
+
+    /** Whether a file with this ending may come from a later version. */
+    private static boolean isUnknown(String ending) {
+        return !List.of(DATA, DESCRIPTION, DRILLED, FAILED).contains(ending);
+    }
+
+    /** The description of a snapshot; empty if there is no such snapshot. Fails if there is one that cannot be read. */
+    public Optional<Snapshot> find(SnapshotId id) throws IOException {
+        String name = prefix + id;
+        try (InputStream file = store.open(name + DESCRIPTION)) {
+            return Optional.of(Snapshot.parse(
+                    id, new String(LimitedFile.readBytes(file, name, LARGEST_DESCRIPTION_BYTES), UTF_8)));
+        } catch (NoSuchFileException e) {
+            for (String other : store.list(name + ".")) {
+                if (isUnknown(other.substring(name.length()))) {
+                    throw unknownFormat(other, "its ending is unknown");
+                }
+            }
+            return Optional.empty();
+        } catch (FileTooLargeException e) {
+            throw unknownFormat(
+                    name + DESCRIPTION,
+                    "it is larger than the limit of " + LimitedFile.describe(LARGEST_DESCRIPTION_BYTES));
+        } catch (IllegalArgumentException e) {
+            throw unknownFormat(name + DESCRIPTION, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            String why = e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
+            throw new IOException("cannot read " + store + "/" + name + DESCRIPTION + ": " + why, e.getCause());
+        }
+    }
+
+    private IOException unknownFormat(String name, String why) {
+        return new IOException(
+                "cannot read " + store + "/" + name + ": " + why + ". If a later version of etcd-aws wrote"
+                        + " this snapshot, use that version. If it is damaged, move its files away");
+    }
+
+    /**
+     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Opening or reading
+     * it throws {@code DamagedSnapshot} if it is missing, damaged, or does not match its description.
+     */
+    public InputStream open(Snapshot snapshot) throws IOException {
+        return StoredSnapshotStream.open(store, prefix + snapshot.id() + DATA, snapshot);
+    }
+
+    /** The store's time, see {@link SnapshotStore#tryToWrite}. */
+    public Instant now() throws IOException {
+        return store.tryToWrite();
+    }
+
+    /** Begins to read a snapshot from a member. */
+    public interface Origin<E extends Exception> {
+        MemberSnapshot open() throws E;
+    }
+
+    /**
+     * Saves what a member streams.
+     *
+     * @param at the time in the snapshot's name. It gets a later one if an incomplete snapshot has that name
+     * @param now when it is taken
+     * @return what was saved; empty if there is a complete snapshot of that name, such as one that another node has just saved
+     */
+    public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
+            throws IOException, E {
+        SnapshotWriter.Result result = writer().save(origin, at, now);
+        return result.own() ? Optional.of(result.snapshot()) : Optional.empty();
+    }
+
+    boolean marksBeforeRestore() {
+        return beforeRestore;
+    }
+
+    /** Blocks while the other members are asked. */
+    SnapshotProvenance provenanceOf(MemberSnapshot sent) {
+        return provenance
+                .apply(sent)
+                .savedBy(sent.from())
+                .withClusterTag(group.filter().map(ForeignClusterFilter::ownKey));
+    }
+
+    SnapshotWriter writer() {
+        return new SnapshotWriter(this, store, prefix, SnapshotStreamSpooler.Limits.USUAL);
+    }
+
+    /** Saves what a member streams in a single new file, as {@code etcdctl snapshot save} does. */
+    public static void saveFile(MemberSnapshot member, Path file) throws IOException {
+        Path absolute = file.toAbsolutePath();
+        DirectoryStore directory = new DirectoryStore(absolute.resolveSibling(""));
+        try (SnapshotStreamSpooler spool = SnapshotStreamSpooler.start(member, SnapshotStreamSpooler.Limits.USUAL, ChecksumVerifyingStream.of(member)::transferTo);
+                SnapshotStore.Upload upload = directory.createFile(String.valueOf(absolute.getFileName()))) {
+            spool.transferTo(upload);
+            if (!upload.commit()) {
+                throw new FileAlreadyExistsException(file + " exists; name a new file");
+            }
+        }
+    }
+
+    /** The snapshots that are no longer needed, unless recorded changes build on them: see {@link BackupPruning}. */
+    List<SnapshotId> unneeded(SnapshotCatalog catalog, Instant now) throws IOException {
+        List<SnapshotId> notUnderstood = Stream.concat(
+                        catalog.unreadable().stream().map(SnapshotCatalog.Unreadable::id), ids(SnapshotRepository::isUnknown))
+                .toList();
+        return SnapshotRetention.unneeded(catalog.revisions(), ids(DATA::equals).toList(), notUnderstood, now).stream()
+                .sorted(NEWEST_FIRST)
+                .toList();
+    }
+
+    /**
+     * Deletes snapshots. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
+     *
+     * @param deleted receives each one that was deleted
+     * @throws IOException at the end, if some could not be deleted
+     */
+    void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
+        Optional<IOException> failure = Optional.empty();
+        Set<SnapshotId> marked = unneeded.isEmpty() ? Set.of() : marks.in(store.list(prefix, (name, why) -> {}));
+        for (int from = 0; from < unneeded.size(); from += DELETED_AT_ONCE) {
+            List<SnapshotId> some = unneeded.subList(from, Math.min(unneeded.size(), from + DELETED_AT_ONCE));
+            Set<String> gone = tryToDelete(some);
+            for (SnapshotId id : some) {
+                try {
+                    delete(id, gone);
+                    if (marked.contains(id)) {
+                        store.delete(prefix + SuspectSnapshotMarkers.nameOf(id));
+                    }
+                    deleted.accept(id);
+                } catch (IOException e) {
+                    failure = Optional.of(e);
+                }
+            }
+        }
+        if (failure.isPresent()) {
+            IOException last = failure.get();
+            throw new IOException(
+                    "cannot delete all snapshots that are no longer needed: " + last.getMessage(), last.getCause());
+        }
+    }
+
+    /** The snapshot that was last proven to be good by a drill. */
+    public Optional<SnapshotId> lastDrilled() throws IOException {
+        return ids(DRILLED::equals).findFirst();
+    }
+
+    /** Why the last drill failed; empty if it did not. */
+    public Optional<String> failedDrill() throws IOException {
+        Optional<SnapshotId> good = lastDrilled();
+        Optional<SnapshotId> failed = ids(FAILED::equals)
+                .filter(id -> good.filter(it -> !it.at().isBefore(id.at())).isEmpty())
+                .findFirst();
+        if (failed.isEmpty()) {
+            return Optional.empty();
+        }
+        try (InputStream reason = store.open(prefix + failed.get() + FAILED)) {
+            return Optional.of(
+                    failed.get() + ": " + new String(reason.readNBytes(LARGEST_DESCRIPTION_BYTES), UTF_8).strip());
+        } catch (NoSuchFileException e) {
+            return Optional.empty(); // another node has just repeated it
+        }
+    }
+
+    /**
+     * Restores a snapshot in a drill, and notes the result for all nodes.
+     *
+     * @return what was found, for people
+     */
+    public String drill(Snapshot snapshot, RestoreDrill drill, Observation seen) throws IOException, RestoreDrill.Skipped {
+        try {
+            String report = drill.run(this, snapshot, seen);
+            note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));
+            return report;
+        } catch (IOException | RuntimeException e) {
+            try {
+                // A drill that was cancelled, or whose store did not answer, says nothing about the snapshot.
+                if (!Threads.isCancelled() && !AwsFailure.mayPass(e)) {
+                    note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
+                }
+            } catch (IOException unnoted) {
+                e.addSuppressed(unnoted);
+            }
+            throw e;
+        }
+    }
+
+    private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
+        store.writeText(prefix + id + kind, text + "\n");
+        for (String ending : replaced) {
+            for (SnapshotId old : ids(ending::equals).toList()) {
+                if (!(old.equals(id) && ending.equals(kind))) {
+                    deleteNote(prefix + old + ending);
+                }
+            }
+        }
+    }
+
+    private void deleteNote(String name) {
+        try {
+            store.delete(name);
+        } catch (IOException e) {
+            // prune reports a store that refuses to delete.
+        }
+    }
+
+    /** Returns the files that are gone. No data goes before its description. */
+    private Set<String> tryToDelete(List<SnapshotId> ids) {
+        Set<String> gone = new HashSet<>(store.tryToDelete(
+                ids.stream().map(id -> prefix + id + DESCRIPTION).toList()));
+        gone.addAll(store.tryToDelete(ids.stream()
+                .filter(id -> gone.contains(prefix + id + DESCRIPTION))
+                .map(id -> prefix + id + DATA)
+                .toList()));
+        return gone;
+    }
+
+    private void delete(SnapshotId id, Set<String> gone) throws IOException {
+        // Without its description it does not count any more.
+        for (String name : List.of(prefix + id + DESCRIPTION, prefix + id + DATA)) {
+            if (!gone.contains(name)) {
+                store.delete(name);
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.etcdaws.backup.snapshot;
+
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The files {@code GROUP/CLUSTER/suspect-TIME.txt}, each of which marks a snapshot as suspect. A description cannot be changed later, and
+ * earlier versions would take a file {@code TIME.suspect} for a snapshot in an unknown format.
+ */
+record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
+    private static final Pattern NAME = Pattern.compile("([^/]+/)suspect-([^/]+)\\.txt");
+
+    static String nameOf(SnapshotId id) {
+        return id.toString().replace("/", "/suspect-") + ".txt";
+    }
+
+    /** The snapshots that a listing of the group shows as marked. */
+    Set<SnapshotId> in(List<String> names) {
+        return names.stream()
+                .map(name -> NAME.matcher(name.substring(prefix.length())))
+                .filter(Matcher::matches)
+                .flatMap(name -> SnapshotId.parse(name.group(1) + name.group(2)).stream())
+                .collect(Collectors.toSet());
+    }
+
+    boolean has(SnapshotId id) throws IOException {
+        return !store.list(prefix + nameOf(id)).isEmpty();
+    }
+}

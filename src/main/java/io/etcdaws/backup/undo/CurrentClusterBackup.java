@@ -1,0 +1,82 @@
+package io.etcdaws.backup.undo;
+
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The part of a backup that {@code history} and {@code undo} read: they never go back behind a restore. */
+public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
+    public static final String NO_LOCATION = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION)";
+
+    public ChangeFileDirectory changes() {
+        return all.changesOf(cluster);
+    }
+
+    /** The revision at a time, for an undo. A quorum has confirmed the present one since {@code now}. */
+    public long revisionAt(Instant time, Instant now, long present, Duration patience, Consumer<String> progress)
+            throws IOException, CommandFailed {
+        Optional<ChangeFileName> lost = changes()
+                .firstAfter(present)
+                .filter(it -> Evidence.reached(it.last(), it.at()).contradicts(Evidence.notPassed(present, now)));
+        if (lost.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "etcd is only at revision " + present + ", but the backup has revision "
+                            + lost.get().last() + " of " + lost.get().at()
+                            + ". So a clock is wrong, or the cluster has lost writes, and its revisions are not those of the backup",
+                    toGoBack(Moment.at(time)));
+        }
+        try {
+            return all.finder(cluster, now, Optional.of(present))
+                    .prove(time, patience, progress)
+                    .revision()
+                    .orElseThrow();
+        } catch (RevisionAtTimeFinder.Unproven e) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    e.before() == 0
+                            ? whyNothingEarlier(Moment.at(time)).after(e.getMessage() + ". Note that ")
+                            : Problem.of(e.getMessage() + ". The command history shows the revisions of a key"));
+        }
+    }
+
+    /** Explains that a moment is before all that the backup has. */
+    Problem whyNothingEarlier(Moment moment) throws IOException {
+        List<Snapshot> own = all.trusted(cluster);
+        String begins = own.isEmpty()
+                ? all + " has no snapshot of cluster " + cluster
+                : "the oldest snapshot of cluster " + cluster + " has revision "
+                        + own.get(own.size() - 1).revision() + ", of "
+                        + own.get(own.size() - 1).takenAt();
+        return all.files().list().stream()
+                .filter(id -> !id.cluster().equals(cluster))
+                .findFirst()
+                .map(id -> new Problem(
+                        begins + ". Before it, the group had cluster " + id.cluster()
+                                + ", and undo cannot go back behind a restore",
+                        toGoBack(moment)))
+                .orElse(Problem.of(begins));
+    }
+
+    private static Fix toGoBack(Moment moment) {
+        return Fix.of(
+                "to take the whole cluster back, run",
+                RestoreCall.of(RestoreCall.LATEST).at(moment).replacing(true));
+    }
+}

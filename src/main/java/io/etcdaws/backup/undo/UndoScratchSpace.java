@@ -1,0 +1,60 @@
+package io.etcdaws.backup.undo;
+
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Scratch space for what does not fit into memory. */
+public final class UndoScratchSpace implements Closeable {
+
+    /** The disk may be etcd's. */
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
+    private final Path parent;
+    private final ScratchDirectory directory;
+    private final List<SpillBuffer> buffers = new ArrayList<>();
+
+    public UndoScratchSpace(Path parent) throws IOException {
+        directory = ScratchDirectory.in(parent);
+        this.parent = parent;
+    }
+
+    public Path directory() {
+        return directory.path();
+    }
+
+    SpillBuffer newBuffer() {
+        SpillBuffer buffer = new SpillBuffer(this);
+        buffers.add(buffer);
+        return buffer;
+    }
+
+    public void requireSpace(long bytes) throws IOException {
+        long free = Files.getFileStore(parent).getUsableSpace();
+        if (free < bytes + SPARE_BYTES) {
+            throw new IOException(parent + " has only " + Describe.megabytes(free)
+                    + " of free space, and " + Describe.megabytes(bytes + SPARE_BYTES)
+                    + " are needed. Free some space, or use another node");
+        }
+    }
+
+    /** Deletes what was downloaded. */
+    void clear() {
+        Stream.ofNullable(directory().toFile().listFiles()).flatMap(Stream::of).forEach(File::delete);
+    }
+
+    @Override
+    public void close() throws IOException {
+        directory.close();
+        for (SpillBuffer buffer : buffers) {
+            buffer.close();
+        }
+    }
+}

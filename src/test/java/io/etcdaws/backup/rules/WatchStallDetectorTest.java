@@ -1,0 +1,26 @@
+package io.etcdaws.backup.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.Samples;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WatchStallDetectorTest {
+    @ParameterizedTest
+    @CsvSource({
+        "5, 21, 21, true",
+        "5, 20, 600, false", // It has just begun.
+        "5, 600, 20, false", // The cluster was idle until just now.
+        "6, 600, 600, false" // It catches up.
+    })
+    void stallsOnlyIfItLacksChangesAndSendsNone(long received, long seconds, long lackingFor, boolean stalled) {
+        Instant now = Samples.T0.plusSeconds(seconds);
+
+        WatchStallDetector progress = new WatchStallDetector(5, Samples.T0).reaching(received, now);
+
+        assertEquals(stalled, progress.hasStalled(Duration.ofSeconds(lackingFor), now));
+    }
+}
