@@ -3,15 +3,15 @@ package io.etcdaws.backup;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.backup.rules.restore.DataRanking;
-import io.etcdaws.backup.rules.restore.Finding;
-import io.etcdaws.backup.rules.restore.Intent;
-import io.etcdaws.backup.rules.restore.Inventory;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.RestoreIntent;
+import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
-import io.etcdaws.backup.rules.restore.Terms;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
@@ -33,67 +33,67 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns the files of a backup into the findings of an {@link Inventory}. This is the only place that continues a snapshot. */
+/** Turns the files of a backup into the findings of an {@link RestoreInventory}. This is the only place that continues a snapshot. */
 public record BackupInventoryBuilder(BackupReader backup) {
     /** A snapshot's changes, fetched and checked. */
-    public record Continued(Finding.Continuation finding, FetchedChanges changes) {}
+    public record Continued(InventoryEntry.Continuation finding, FetchedChanges changes) {}
 
     /** The snapshots, and what is wrong with them. */
-    public Inventory snapshots(Optional<Observation> group) throws IOException {
+    public RestoreInventory snapshots(Optional<Observation> group) throws IOException {
         SnapshotCatalog catalog = backup.catalog();
-        List<Finding> findings = new ArrayList<>();
+        List<InventoryEntry> findings = new ArrayList<>();
         // Thousands of snapshots have the same members.
-        Map<List<Snapshot.SnapshotMember>, List<Candidate.KnownMember>> members = new HashMap<>();
+        Map<List<Snapshot.SnapshotMember>, List<RestoreCandidate.KnownMember>> members = new HashMap<>();
         for (Snapshot snapshot : catalog.readable()) {
             findings.add(candidateOf(
                     snapshot, kindOf(snapshot), members.computeIfAbsent(snapshot.members(), BackupInventoryBuilder::known)));
             if (!backup.hasDataOf(snapshot)) {
-                findings.add(new Finding.Flaw(
+                findings.add(new InventoryEntry.Flaw(
                         snapshot.id().toString(),
-                        Finding.Flaw.Kind.MISSING,
+                        InventoryEntry.Flaw.Kind.MISSING,
                         Problem.of("the data file of snapshot " + snapshot.id() + " is missing")));
             }
         }
         catalog.unreadable().forEach(it -> findings.add(hidden(it.id(), it.toString(), true)));
         backup.undescribed().forEach(id -> findings.add(hidden(id, "finds no description of snapshot " + id, false)));
         catalog.unlisted()
-                .forEach((cluster, failure) -> findings.add(new Finding.Hidden(
+                .forEach((cluster, failure) -> findings.add(new InventoryEntry.Hidden(
                         cluster, Optional.empty(), FileErrors.describe(failure), true, Optional.empty())));
-        return new Inventory(Optional.of(backup.toString()), group, findings);
+        return new RestoreInventory(Optional.of(backup.toString()), group, findings);
     }
 
-    private Finding hidden(SnapshotId id, String why, boolean isError) {
-        return new Finding.Hidden(id.cluster(), Optional.of(id), why, isError, backup.urlOfData(id));
+    private InventoryEntry hidden(SnapshotId id, String why, boolean isError) {
+        return new InventoryEntry.Hidden(id.cluster(), Optional.of(id), why, isError, backup.urlOfData(id));
     }
 
-    public static Candidate candidateOf(Snapshot snapshot) {
+    public static RestoreCandidate candidateOf(Snapshot snapshot) {
         return candidateOf(snapshot, kindOf(snapshot));
     }
 
-    public static Candidate candidateOf(Snapshot snapshot, Candidate.Kind kind) {
+    public static RestoreCandidate candidateOf(Snapshot snapshot, RestoreCandidate.Kind kind) {
         return candidateOf(snapshot, kind, known(snapshot.members()));
     }
 
-    private static Candidate candidateOf(Snapshot snapshot, Candidate.Kind kind, List<Candidate.KnownMember> members) {
+    private static RestoreCandidate candidateOf(Snapshot snapshot, RestoreCandidate.Kind kind, List<RestoreCandidate.KnownMember> members) {
         String name = snapshot.id().toString();
-        return new Candidate(name, name, kind, snapshot.version(), members);
+        return new RestoreCandidate(name, name, kind, snapshot.version(), members);
     }
 
-    private static Candidate.Kind kindOf(Snapshot snapshot) {
-        Candidate.Kind trusted = snapshot.beforeRestore() ? Candidate.Kind.BEFORE_RESTORE : Candidate.Kind.SNAPSHOT;
-        return snapshot.isSuspect() ? Candidate.Kind.SUSPECT : trusted;
+    private static RestoreCandidate.Kind kindOf(Snapshot snapshot) {
+        RestoreCandidate.Kind trusted = snapshot.beforeRestore() ? RestoreCandidate.Kind.BEFORE_RESTORE : RestoreCandidate.Kind.SNAPSHOT;
+        return snapshot.isSuspect() ? RestoreCandidate.Kind.SUSPECT : trusted;
     }
 
     /** A candidate takes such a list without a copy. */
-    private static List<Candidate.KnownMember> known(List<Snapshot.SnapshotMember> members) {
+    private static List<RestoreCandidate.KnownMember> known(List<Snapshot.SnapshotMember> members) {
         return members.stream()
-                .map(it -> new Candidate.KnownMember(
+                .map(it -> new RestoreCandidate.KnownMember(
                         it.name(), PeerUrl.parse(it.peerUrl()).host()))
                 .collect(Collectors.toUnmodifiableList());
     }
 
     /** The description of a candidate that {@link #snapshots} has found. */
-    public Snapshot snapshotOf(Candidate candidate) throws IOException {
+    public Snapshot snapshotOf(RestoreCandidate candidate) throws IOException {
         return backup.catalog().readable().stream()
                 .filter(it -> it.id().toString().equals(candidate.baseName()))
                 .findFirst()
@@ -101,24 +101,24 @@ public record BackupInventoryBuilder(BackupReader backup) {
     }
 
     /** The order of a cluster's snapshots for a revision, for a reader that needs no group. */
-    public DataRanking rankingAt(long revision, ClusterId cluster) throws IOException {
-        return new DataRanking(Intent.at(Moment.atRevision(revision, cluster)), snapshots(Optional.empty()));
+    public RestoreCandidateRanking rankingAt(long revision, ClusterId cluster) throws IOException {
+        return new RestoreCandidateRanking(RestoreIntent.at(PointInTime.atRevision(revision, cluster)), snapshots(Optional.empty()));
     }
 
     /** The snapshot that a drill tests. Fails if the snapshots of a cluster that may be later cannot be listed. */
     public Optional<SnapshotId> toVerify(Optional<Observation> group) throws IOException {
-        DataRanking ranking = new DataRanking(Intent.plainLatest(), snapshots(group));
-        Optional<Finding.Hidden> later = ranking.unreadableLater();
+        RestoreCandidateRanking ranking = new RestoreCandidateRanking(RestoreIntent.plainLatest(), snapshots(group));
+        Optional<InventoryEntry.Hidden> later = ranking.unreadableLater();
         if (later.isPresent() && later.get().id().isEmpty()) {
             throw backup.catalog().problem().orElseThrow();
         }
-        return later.flatMap(Finding.Hidden::id)
+        return later.flatMap(InventoryEntry.Hidden::id)
                 .or(() -> ranking.toVerify().flatMap(it -> SnapshotId.parse(it.name())));
     }
 
     /** What the recorded changes show of clusters whose snapshots are missing, or that may have had the same revision as another. */
-    public List<Finding> otherClusters(Moment until) {
-        List<Finding> findings = new ArrayList<>();
+    public List<InventoryEntry> otherClusters(PointInTime until) {
+        List<InventoryEntry> findings = new ArrayList<>();
         try {
             List<ClusterId> recorded = backup.files().recordedClusters();
             boolean areSeveral = Stream.concat(recorded.stream(), backup.catalog().clusters().stream())
@@ -136,7 +136,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
                 }
             }
         } catch (IOException e) {
-            findings.add(new Finding.Unexamined(
+            findings.add(new InventoryEntry.Unexamined(
                     "cannot tell whether a later cluster has recorded changes (" + FileErrors.describe(e) + ")"));
         }
         return findings;
@@ -146,11 +146,11 @@ public record BackupInventoryBuilder(BackupReader backup) {
         return backup.trusted(cluster).stream().anyMatch(it -> !it.beforeRestore() && backup.hasDataOf(it));
     }
 
-    private void addFirstAfter(long revision, ClusterId cluster, List<Finding> findings) throws IOException {
+    private void addFirstAfter(long revision, ClusterId cluster, List<InventoryEntry> findings) throws IOException {
         backup.changesOf(cluster)
                 .firstAfter(revision)
                 .map(file -> new DataStateVersion(Optional.of(cluster), Math.max(file.first(), revision + 1), file.at()))
-                .ifPresent(version -> findings.add(new Finding.Recorded(version)));
+                .ifPresent(version -> findings.add(new InventoryEntry.Recorded(version)));
     }
 
     /**
@@ -159,7 +159,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
      * @param next the first snapshot after the moment, before which changes may have expired
      * @param directory exists, and is the caller's to delete
      */
-    public Continued continued(Candidate snapshot, Moment until, Optional<Candidate> next, Path directory)
+    public Continued continued(RestoreCandidate snapshot, PointInTime until, Optional<RestoreCandidate> next, Path directory)
             throws IOException {
         ClusterId cluster = snapshot.version().cluster().orElseThrow();
         long horizon = next.map(it -> it.version().revision()).orElse(Long.MAX_VALUE);
@@ -172,7 +172,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
                         .isPresent();
         String remark = lacksSnapshot ? ". Later changes are recorded, but the snapshot that they need is missing" : "";
         return new Continued(
-                new Finding.Continuation(
+                new InventoryEntry.Continuation(
                         snapshot,
                         changes.revision(),
                         changes.at(),
@@ -186,8 +186,8 @@ public record BackupInventoryBuilder(BackupReader backup) {
     }
 
     /** How far the changes lead from a snapshot, judged by the names of their files. The advised command checks their content. */
-    private Finding.Continuation listed(Candidate snapshot) throws IOException {
-        AtomicReference<Candidate> reached = new AtomicReference<>(snapshot);
+    private InventoryEntry.Continuation listed(RestoreCandidate snapshot) throws IOException {
+        AtomicReference<RestoreCandidate> reached = new AtomicReference<>(snapshot);
         backup.changesOf(snapshot.version().cluster().orElseThrow())
                 .visitAfter(snapshot.version().revision(), file -> {
                     if (file.continues(reached.get().version().revision())) {
@@ -196,7 +196,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
                     return true;
                 });
         DataStateVersion end = reached.get().version();
-        return new Finding.Continuation(
+        return new InventoryEntry.Continuation(
                 snapshot,
                 end.revision(),
                 Optional.of(end.at()),
@@ -205,7 +205,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
                 suspectAfter(snapshot, end.revision()));
     }
 
-    private List<ChangeFileName> suspectAfter(Candidate snapshot, long last) throws IOException {
+    private List<ChangeFileName> suspectAfter(RestoreCandidate snapshot, long last) throws IOException {
         DataStateVersion first = snapshot.version();
         return last == first.revision()
                 ? List.of()
@@ -213,17 +213,17 @@ public record BackupInventoryBuilder(BackupReader backup) {
     }
 
     /** The choice of the last data of a cluster, for advice. It reads no file of changes. */
-    public Choice endOf(ClusterId cluster, Terms terms, Optional<Observation> group) throws IOException {
-        return endOf(cluster, terms, snapshots(group));
+    public RestoreSelection endOf(ClusterId cluster, RestoreConsent consent, Optional<Observation> group) throws IOException {
+        return endOf(cluster, consent, snapshots(group));
     }
 
-    private Choice endOf(ClusterId cluster, Terms terms, Inventory snapshots) throws IOException {
-        Intent intent = new Intent.AtMoment(Moment.endOf(cluster), terms);
-        Inventory inventory = snapshots;
-        for (Candidate snapshot : new DataRanking(intent, inventory).toContinue()) {
+    private RestoreSelection endOf(ClusterId cluster, RestoreConsent consent, RestoreInventory snapshots) throws IOException {
+        RestoreIntent intent = new RestoreIntent.AtMoment(PointInTime.endOf(cluster), consent);
+        RestoreInventory inventory = snapshots;
+        for (RestoreCandidate snapshot : new RestoreCandidateRanking(intent, inventory).toContinue()) {
             inventory = inventory.with(listed(snapshot));
         }
-        return Choice.of(intent, inventory);
+        return RestoreSelection.of(intent, inventory);
     }
 
     /** Finds the data of an earlier group of the same name. See {@link OrphanedSnapshots}. */
@@ -232,8 +232,8 @@ public record BackupInventoryBuilder(BackupReader backup) {
         if (!OrphanedSnapshots.mayExist(backup.files().list(), serving, tag, now)) {
             return Optional.empty();
         }
-        Inventory all = snapshots(Optional.empty());
-        List<Choice> ends = new ArrayList<>();
+        RestoreInventory all = snapshots(Optional.empty());
+        List<RestoreSelection> ends = new ArrayList<>();
         for (ClusterId cluster : backup.catalog().clusters()) {
             if (!serving.equals(Optional.of(cluster))) {
                 ends.add(endOf(cluster, OrphanedSnapshots.TERMS, all));

@@ -5,8 +5,8 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.SnapshotsOnly;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.SnapshotAtTimeRules;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotDescriptionRebuilder;
@@ -207,12 +207,12 @@ public final class BackupReader {
      * Turns the time or the revision that an operator has typed into a proven moment of any cluster. It waits for the recording if necessary.
      * A refusal has the commands for the nearest proven moments.
      */
-    public Moment resolve(
-            Moment typed,
+    public PointInTime resolve(
+            PointInTime typed,
             Instant now,
             Optional<Confirmed> serving,
             Consumer<String> progress,
-            Function<Moment, ShellCommand> commandFor)
+            Function<PointInTime, ShellCommand> commandFor)
             throws IOException, CommandFailed {
         if (typed.time().isPresent()) {
             return prove(
@@ -234,11 +234,11 @@ public final class BackupReader {
         return typed;
     }
 
-    private Moment prove(
-            Instant time, RevisionAtTimeFinder finder, Consumer<String> progress, Function<Moment, ShellCommand> commandFor)
+    private PointInTime prove(
+            Instant time, RevisionAtTimeFinder finder, Consumer<String> progress, Function<PointInTime, ShellCommand> commandFor)
             throws IOException, CommandFailed {
 
-        Optional<Moment> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
+        Optional<PointInTime> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
         try {
             return finder.prove(
                     time, ofSnapshot.isPresent() ? Duration.ZERO : RevisionAtTimeFinder.FOR_THE_RECORDER, progress);
@@ -259,15 +259,15 @@ public final class BackupReader {
                     e.nearest().stream()
                             .map(it -> Fix.of(
                                     "if you mean the state " + it.side() + " that time in cluster "
-                                            + it.moment().cluster().orElseThrow() + ", run",
-                                    commandFor.apply(it.moment())))
+                                            + it.point().cluster().orElseThrow() + ", run",
+                                    commandFor.apply(it.point())))
                             .reduce(Fix.NONE, Fix::then));
         }
     }
 
-    private Optional<Moment> withoutChanges(Instant time) throws IOException {
-        List<SnapshotsOnly.Saved> saved = catalog().readable().stream()
-                .map(it -> new SnapshotsOnly.Saved(it.version(), it.readBy(), !it.isSuspect() && !it.beforeRestore()))
+    private Optional<PointInTime> withoutChanges(Instant time) throws IOException {
+        List<SnapshotAtTimeRules.Saved> saved = catalog().readable().stream()
+                .map(it -> new SnapshotAtTimeRules.Saved(it.version(), it.readBy(), !it.isSuspect() && !it.beforeRestore()))
                 .toList();
         Map<ClusterId, Instant> recordedSince = new HashMap<>();
         try {
@@ -277,11 +277,11 @@ public final class BackupReader {
         } catch (IOException e) {
             return Optional.empty(); // Changes may exist, so the time needs a proof.
         }
-        return SnapshotsOnly.momentOf(time, saved, recordedSince);
+        return SnapshotAtTimeRules.momentOf(time, saved, recordedSince);
     }
 
     /** Fetches and checks the changes that lead from a revision to a moment, see {@link FetchedChanges#from}. */
-    public FetchedChanges fetchChanges(ClusterId cluster, long after, Moment until, long horizon, Path directory)
+    public FetchedChanges fetchChanges(ClusterId cluster, long after, PointInTime until, long horizon, Path directory)
             throws IOException {
         Progress step = readingChanges(after, until.revision());
         return step.during(
@@ -298,7 +298,7 @@ public final class BackupReader {
             throws IOException {
         Progress step = readingChanges(after, OptionalLong.of(Math.min(last, present.orElse(last))));
         return step.during(() -> FetchedChanges.passOn(
-                changesOf(cluster), after, Moment.atRevision(last), directory, listener, step::advance));
+                changesOf(cluster), after, PointInTime.atRevision(last), directory, listener, step::advance));
     }
 
     private Progress readingChanges(long after, OptionalLong last) {

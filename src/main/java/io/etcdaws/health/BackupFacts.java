@@ -5,7 +5,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
-import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -101,10 +101,10 @@ public record BackupFacts(
     }
 
     /** The check of the snapshots has failed already, so the loss only adds advice. */
-    private Optional<BackupLoss> findLoss(SnapshotRepository snapshots) {
+    private Optional<LostBackupFiles> findLoss(SnapshotRepository snapshots) {
         return new LostFileSearch(stores, Optional.empty(), Optional.of(snapshots))
                 .run()
-                .flatMap(BackupLoss::foundBy);
+                .flatMap(LostBackupFiles::foundBy);
     }
 
     /** Empty for a directory. */

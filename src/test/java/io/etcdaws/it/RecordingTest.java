@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -85,7 +85,7 @@ public abstract class RecordingTest extends WholeProgramTest {
                 .max()
                 .orElseThrow();
         Path copies = Files.createTempDirectory(directory, "changes");
-        return FetchedChanges.from(store.changesOf(cluster), base, Moment.LATEST, Long.MAX_VALUE, copies)
+        return FetchedChanges.from(store.changesOf(cluster), base, PointInTime.LATEST, Long.MAX_VALUE, copies)
                 .hash()
                 .isPresent();
     }

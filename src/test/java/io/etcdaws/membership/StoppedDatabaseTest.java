@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -74,7 +74,7 @@ class StoppedDatabaseTest {
     @Test
     void dataThatWasSetAsideStillCountsForItsCluster() throws IOException {
         ClusterId own = data.inspect().directory().cluster().orElseThrow();
-        OptionalLong revision = OptionalLong.of(Replay.revisionOf(data.files().database()));
+        OptionalLong revision = OptionalLong.of(ChangeReplayer.revisionOf(data.files().database()));
         assertEquals(revision, new StoppedDatabase(data).revision(own));
 
         data.setAside(Samples.T0);

@@ -3,7 +3,7 @@ package io.etcdaws.released;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
@@ -46,7 +46,7 @@ public final class Specimens {
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),
             entry(ShellCommand.class, List.of(OwnCommand.STATUS)),
-            entry(RestoreCall.class, List.of(RestoreCall.of(RestoreCall.LATEST))),
+            entry(RestoreCommandLine.class, List.of(RestoreCommandLine.of(RestoreCommandLine.LATEST))),
             entry(Instant.class, List.of(Instant.EPOCH)),
             entry(Duration.class, List.of(Duration.ofSeconds(1))),
             // Some formats of the peers file cannot contain a space.

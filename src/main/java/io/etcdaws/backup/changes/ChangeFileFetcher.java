@@ -1,7 +1,7 @@
 package io.etcdaws.backup.changes;
 
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.OrderedParallelFetch;
@@ -33,7 +33,7 @@ final class ChangeFileFetcher implements AutoCloseable {
 
     private final ChangeFileDirectory files;
     private final long after;
-    private final Moment until;
+    private final PointInTime until;
     private final long horizon;
     private final Path directory;
     private final Receiver receiver;
@@ -44,7 +44,7 @@ final class ChangeFileFetcher implements AutoCloseable {
     private Reach reach;
     private Optional<FetchedChanges.Stop> stop = Optional.empty();
 
-    ChangeFileFetcher(ChangeFileDirectory files, long after, Moment until, long horizon, Path directory, Receiver receiver) {
+    ChangeFileFetcher(ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory, Receiver receiver) {
         this.files = files;
         this.after = after;
         this.until = until;

@@ -2,7 +2,7 @@ package io.etcdaws.backup.changes;
 
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.RevisionAtTimeRules;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -61,12 +61,12 @@ public record RevisionAtTimeFinder(
     }
 
     /** Of one cluster, the last proven moment "before" a time that is not proven, or else the first one "after" it. */
-    public record Nearest(String side, Moment moment) {}
+    public record Nearest(String side, PointInTime point) {}
 
     private record OfCluster(ClusterId id, RevisionAtTimeRules proof, RevisionEvidenceSearch search) {}
 
     /** Waits that long for evidence that may still be saved. */
-    public Moment prove(Instant time, Duration patience, Consumer<String> progress) throws Unproven {
+    public PointInTime prove(Instant time, Duration patience, Consumer<String> progress) throws Unproven {
         Retry retry = Retry.within(patience, PAUSE);
         for (boolean first = true; ; first = false) {
             List<OfCluster> all = Stream.concat(
@@ -78,7 +78,7 @@ public record RevisionAtTimeFinder(
             List<OfCluster> proven =
                     all.stream().filter(it -> it.proof().revision().isPresent()).toList();
             if (proven.size() == 1) {
-                return Moment.proven(
+                return PointInTime.proven(
                         time,
                         proven.get(0).id(),
                         proven.get(0).proof().revision().orElseThrow(),
@@ -174,9 +174,9 @@ public record RevisionAtTimeFinder(
         for (OfCluster cluster : nearest) {
             BiConsumer<String, Evidence> add = (side, it) -> {
                 text.append(describe(side, cluster.id(), it));
-                Moment moment = Moment.atRevision(it.revision(), cluster.id());
-                if (moments.stream().noneMatch(known -> known.moment().cluster().equals(moment.cluster()))) {
-                    moments.add(new Nearest(side, moment));
+                PointInTime point = PointInTime.atRevision(it.revision(), cluster.id());
+                if (moments.stream().noneMatch(known -> known.point().cluster().equals(point.cluster()))) {
+                    moments.add(new Nearest(side, point));
                 }
             };
             cluster.proof().before().ifPresent(it -> add.accept("before", it));
@@ -187,7 +187,7 @@ public record RevisionAtTimeFinder(
 
     private String describe(String side, ClusterId cluster, Evidence moment) {
         long revision = moment.revision();
-        Moment advised = choosesCluster ? Moment.atRevision(revision, cluster) : Moment.atRevision(revision);
+        PointInTime advised = choosesCluster ? PointInTime.atRevision(revision, cluster) : PointInTime.atRevision(revision);
         return ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ":"
                 + advised.asOption()
                 + trusted(cluster)

@@ -1,11 +1,11 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.restore.RefusedChoice;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.BackupLoss;
-import io.etcdaws.backup.rules.restore.Candidate;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
@@ -39,7 +39,7 @@ record AsOfAdvice(Session session) {
     }
 
     /** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
-    <T> T around(Reading<T> reading, Optional<Restore.Request> request)
+    <T> T around(Reading<T> reading, Optional<RestoreExecutor.Request> request)
             throws CommandFailed, IOException, CredentialsException, Misuse {
         Progress progress = session.progress("Reading the backup");
         try {
@@ -49,7 +49,7 @@ record AsOfAdvice(Session session) {
         }
     }
 
-    private <T> T read(Reading<T> reading, Optional<Restore.Request> request)
+    private <T> T read(Reading<T> reading, Optional<RestoreExecutor.Request> request)
             throws CommandFailed, IOException, CredentialsException, Misuse {
         Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
         if (time.isPresent()) {
@@ -79,10 +79,10 @@ record AsOfAdvice(Session session) {
                 + " to any command that is suggested below without it");
     }
 
-    private CommandFailed withHint(CommandFailed failure, Optional<Restore.Request> request) {
-        Optional<BackupLoss> loss = lossBehind(failure);
+    private CommandFailed withHint(CommandFailed failure, Optional<RestoreExecutor.Request> request) {
+        Optional<LostBackupFiles> loss = lossBehind(failure);
         Optional<DataStateVersion> offered =
-                failure instanceof RefusedChoice it ? it.offered().map(Candidate::version) : Optional.empty();
+                failure instanceof RestoreRefusedException it ? it.offered().map(RestoreCandidate::version) : Optional.empty();
         return loss.map(it -> request.isPresent()
                         ? it.addedTo(
                                 failure.problem(),
@@ -94,13 +94,13 @@ record AsOfAdvice(Session session) {
                 .orElse(failure);
     }
 
-    private Optional<BackupLoss> lossBehind(CommandFailed failure) {
+    private Optional<LostBackupFiles> lossBehind(CommandFailed failure) {
         return failure.exitCode() == ExitCode.AWS
-                ? BackupAccess.of(session).lostFiles().flatMap(BackupLoss::foundBy)
+                ? BackupAccess.of(session).lostFiles().flatMap(LostBackupFiles::foundBy)
                 : findLoss();
     }
 
-    private String hint(BackupLoss loss, Optional<Restore.Request> request) {
+    private String hint(LostBackupFiles loss, Optional<RestoreExecutor.Request> request) {
         if (request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))) {
             return loss.toString();
         }
@@ -116,12 +116,12 @@ record AsOfAdvice(Session session) {
     }
 
     /** Warns if the search could not run. It is silent about a role that may never search, which doctor reports. */
-    private Optional<BackupLoss> findLoss() {
+    private Optional<LostBackupFiles> findLoss() {
         Invocation invocation = session.invocation();
         BackupAccess access = BackupAccess.of(session);
         // A second search could fail, and leave a refusal with advice that loses data.
         if (access.lostFiles().isPresent()) {
-            return access.lostFiles().flatMap(BackupLoss::foundBy);
+            return access.lostFiles().flatMap(LostBackupFiles::foundBy);
         }
         // The argument of history and undo is a key.
         Optional<URI> url = invocation
@@ -130,10 +130,10 @@ record AsOfAdvice(Session session) {
                         ? invocation.argument().flatMap(SnapshotLocations::parseArgument)
                         : Optional.empty());
         Optional<SnapshotRepository> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
-        Optional<CheckResult<BackupLoss>> search = new LostFileSearch(access::store, url, own).run();
-        if (search.isPresent() && search.get() instanceof CheckResult.CouldNotRun<BackupLoss> unknown) {
-            session.terminal().errors().println(BackupLoss.CANNOT_CHECK + unknown.cause());
+        Optional<CheckResult<LostBackupFiles>> search = new LostFileSearch(access::store, url, own).run();
+        if (search.isPresent() && search.get() instanceof CheckResult.CouldNotRun<LostBackupFiles> unknown) {
+            session.terminal().errors().println(LostBackupFiles.CANNOT_CHECK + unknown.cause());
         }
-        return search.flatMap(BackupLoss::foundBy);
+        return search.flatMap(LostBackupFiles::foundBy);
     }
 }

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.FirstRestore;
-import io.etcdaws.backup.restore.RefusedChoice;
-import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.restore.BootstrapRestore;
+import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailed;
@@ -21,9 +21,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Restores {@code bootstrap.restore-from} in a new group. {@link FirstRestore} has the steps. */
+/** Restores {@code bootstrap.restore-from} in a new group. {@link BootstrapRestore} has the steps. */
 public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
-    record Plan(FirstRestore restore, String next) {}
+    record Plan(BootstrapRestore restore, String next) {}
 
     @Override
     public Usage usage() {
@@ -46,12 +46,12 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                         () -> new CommandFailed(
                                 ExitCode.CONFIGURATION,
                                 "etcd-aws.bootstrap.restore-from is not set (ETCD_AWS_BOOTSTRAP_RESTORE_FROM): set it to s3://bucket/prefix/GROUP"));
-        FirstRestore restore = new FirstRestore(
+        BootstrapRestore restore = new BootstrapRestore(
                 RestorePorts.of(session),
                 EtcdTool::find,
-                Restore.Target.toReplace(settings),
-                Restore.Request.unattended(
-                        RestoreCall.of(source.url()).acceptingLoss(source.acceptsLoss()),
+                RestoreExecutor.Target.toReplace(settings),
+                RestoreExecutor.Request.unattended(
+                        RestoreCommandLine.of(source.url()).acceptingLoss(source.acceptsLoss()),
                         settings.reconcile().timeout()));
         return new Plan(restore, restore.describe(restore.next()));
     }
@@ -71,8 +71,8 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                             List.of(plan.next()),
                             "restored",
                             plan.restore().run().isPresent()));
-        } catch (RefusedChoice e) {
-            RestoreCall call = plan.restore().request().call();
+        } catch (RestoreRefusedException e) {
+            RestoreCommandLine call = plan.restore().request().call();
             throw reworded(e.offered().isEmpty() ? e : withWayOn(e, call));
         } catch (CommandFailed e) {
             throw reworded(e);
@@ -80,15 +80,15 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
     }
 
     private static CommandFailed reworded(CommandFailed failure) {
-        return new CommandFailed(failure.exitCode(), FirstRestore.reworded(failure.problem()));
+        return new CommandFailed(failure.exitCode(), BootstrapRestore.reworded(failure.problem()));
     }
 
     /** A stack terminates this node, so the advice must work elsewhere. */
-    private static CommandFailed withWayOn(RefusedChoice refusal, RestoreCall call) {
+    private static CommandFailed withWayOn(RestoreRefusedException refusal, RestoreCommandLine call) {
         Fix export = refusal.problem()
                 .fix()
                 .withEachCommand(
-                        it -> it instanceof RestoreCall restore ? restore.exportingTo(InspectCommand.EXPORTED) : it)
+                        it -> it instanceof RestoreCommandLine restore ? restore.exportingTo(InspectCommand.EXPORTED) : it)
                 .then(
                         "then upload that file, and name it in RestoreFrom (bootstrap.restore-from)"
                                 + (call.acceptsLoss()

@@ -2,8 +2,8 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.Export;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.SnapshotExporter;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Invocation;
@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Writes any data that can be restored into a file. {@link Export} has the steps. */
+/** Writes any data that can be restored into a file. {@link SnapshotExporter} has the steps. */
 public final class ExportCommand implements Change<ExportCommand.Plan> {
 
-    record Plan(Export.Made made, Path file) {
+    record Plan(SnapshotExporter.Made made, Path file) {
 
         Report report(String verb) {
             List<String> lines = made.lines();
@@ -75,7 +75,7 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
 
         Path file = target(session.invocation().arguments().get(1));
         // Nobody is asked, so only the option accepts a loss.
-        Restore.Request request = RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
+        RestoreExecutor.Request request = RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
         } catch (CommandFailed e) {
@@ -83,18 +83,18 @@ public final class ExportCommand implements Change<ExportCommand.Plan> {
         }
     }
 
-    private static Plan prepare(Session session, Restore.Request request, Path file)
+    private static Plan prepare(Session session, RestoreExecutor.Request request, Path file)
             throws CommandFailed, IOException, CredentialsException {
 
         ScratchDirectory scratch = ScratchDirectory.in(file.resolveSibling(""));
         session.atEnd(scratch);
-        Export export = new Export(
+        SnapshotExporter exporter = new SnapshotExporter(
                 RestorePorts.of(session),
                 EtcdTool.find(),
-                Restore.Target.toRead(session.settings()),
+                RestoreExecutor.Target.toRead(session.settings()),
                 request,
                 scratch.path());
-        return new Plan(export.make(), file);
+        return new Plan(exporter.make(), file);
     }
 
     private static Path target(String name) throws Misuse, IOException {

@@ -2,10 +2,10 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.Inspection;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestoreInspection;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Shows an {@link Inspection}. scripts/deploy reads the lines of the text. */
+/** Shows an {@link RestoreInspection}. scripts/deploy reads the lines of the text. */
 public final class InspectCommand implements Query {
     /** A new group can only begin with the latest data of a URL, so any other data must be exported. The advice names this file. */
     static final String EXPORTED = "etcd.db";
@@ -38,7 +38,7 @@ public final class InspectCommand implements Query {
                         "Show the last moment of a backup, and what a new group needs to restore it.")
                 .withDetails(
                         "It reads the descriptions and the last changes, and needs no etcd. It fails if they show that a restore would require "
-                                + RestoreCall.ACCEPT_LOSS + ".")
+                                + RestoreCommandLine.ACCEPT_LOSS + ".")
                 .withOptions(BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, Options.CONFIG)
                 .withExample(
                         "snapshot inspect --from s3://my-bucket/etcd/production",
@@ -56,23 +56,23 @@ public final class InspectCommand implements Query {
     public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
         URI url = invocation.value(BackupAccess.FROM).orElseThrow();
-        RestoreCall call = RestoreCall.of(url.toString())
+        RestoreCommandLine call = RestoreCommandLine.of(url.toString())
                 .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
                 .acceptingLoss(invocation.has(RestoreSourceOptions.ACCEPT_LOSS))
                 .exportingTo(EXPORTED);
-        Restore.Request request = new Restore.Request(
+        RestoreExecutor.Request request = new RestoreExecutor.Request(
                 call, Optional.of(url), true, session.settings().reconcile().timeout(), "");
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.ON_DISK)) {
             return report(new AsOfAdvice(session)
                     .around(
-                            same -> Inspection.of(RestorePorts.of(same), request, scratch.path()),
+                            same -> RestoreInspection.of(RestorePorts.of(same), request, scratch.path()),
                             Optional.of(request)));
         } catch (CommandFailed e) {
             throw RestoreSourceOptions.withConfiguration(e, invocation);
         }
     }
 
-    private static Report report(Inspection found) {
+    private static Report report(RestoreInspection found) {
         List<String> lines = new ArrayList<>(List.of("data: " + found.data().description()));
         Map<String, Object> json =
                 new TreeMap<>(Map.of("data", found.data().description(), "warnings", found.warnings()));

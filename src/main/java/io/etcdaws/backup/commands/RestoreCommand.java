@@ -2,9 +2,9 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.recovery.Recovering;
+import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
@@ -28,7 +28,7 @@ import java.util.Optional;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
-/** Restores a snapshot on this node. {@link Restore} has the steps. */
+/** Restores a snapshot on this node. {@link RestoreExecutor} has the steps. */
 public final class RestoreCommand implements Change<RestoreCommand.Plan> {
 
     private static final Option<Boolean> REPLACE = Option.flag(
@@ -36,7 +36,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
 
     private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
 
-    record Plan(Restore restore, RestorePlan steps) {}
+    record Plan(RestoreExecutor restore, RestorePlan steps) {}
 
     @Override
     public Usage usage() {
@@ -80,7 +80,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
-        Restore.Request request =
+        RestoreExecutor.Request request =
                 RestoreSourceOptions.request(session, call -> call.replacing(invocation.has(REPLACE)), invocation.has(YES));
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
@@ -89,10 +89,10 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
         }
     }
 
-    private static Plan prepare(Session session, Restore.Request request)
+    private static Plan prepare(Session session, RestoreExecutor.Request request)
             throws CommandFailed, IOException, CredentialsException {
-        Restore.Target target = Restore.Target.toReplace(session.settings());
-        Restore restore = new Restore(RestorePorts.of(session), EtcdTool.find(), target, request);
+        RestoreExecutor.Target target = RestoreExecutor.Target.toReplace(session.settings());
+        RestoreExecutor restore = new RestoreExecutor(RestorePorts.of(session), EtcdTool.find(), target, request);
         session.atEnd(restore);
         RestorePlan steps = restore.plan();
         warnOfRecovery(session);
@@ -107,7 +107,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
                 || session.invocation().has(YES)) {
             return;
         }
-        if (Recovering.isDown(seen.get()) && seen.get().pause().isEmpty()) {
+        if (AutomaticRecoveryRules.isDown(seen.get()) && seen.get().pause().isEmpty()) {
             session.terminal()
                     .errors()
                     .println(Fix.of(

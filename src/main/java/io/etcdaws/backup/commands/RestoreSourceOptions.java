@@ -1,9 +1,9 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.advice.Problem;
@@ -33,13 +33,13 @@ final class RestoreSourceOptions {
             "TIME",
             TypedTime::parse,
             "With latest or a group's URL: the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
-    static final Option<Moment> REVISION = Option.of(
+    static final Option<PointInTime> REVISION = Option.of(
             "--revision",
             "N",
             RestoreSourceOptions::parseRevision,
             "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
     static final Option<Boolean> ACCEPT_LOSS = Option.flag(
-            RestoreCall.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
+            RestoreCommandLine.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
 
     private RestoreSourceOptions() {}
 
@@ -55,9 +55,9 @@ final class RestoreSourceOptions {
         if (invocation.has(AT) && invocation.has(REVISION)) {
             throw new Misuse("give either --at or --revision");
         }
-        if (!moment(invocation).isLatest() && !source.equals(RestoreCall.LATEST) && location.isEmpty()) {
+        if (!moment(invocation).isLatest() && !source.equals(RestoreCommandLine.LATEST) && location.isEmpty()) {
             List<String> arguments = new ArrayList<>(invocation.arguments());
-            arguments.set(0, RestoreCall.LATEST);
+            arguments.set(0, RestoreCommandLine.LATEST);
             throw new Misuse(
                     (invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '" + source
                             + "' already names the data",
@@ -66,15 +66,15 @@ final class RestoreSourceOptions {
     }
 
     /** The function adds what only the command knows. */
-    static Restore.Request request(Session session, UnaryOperator<RestoreCall> completed, boolean confirmed) {
+    static RestoreExecutor.Request request(Session session, UnaryOperator<RestoreCommandLine> completed, boolean confirmed) {
         Invocation invocation = session.invocation();
         String source = invocation.argument().orElseThrow();
         invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
-        RestoreCall call = RestoreCall.of(source)
+        RestoreCommandLine call = RestoreCommandLine.of(source)
                 .at(moment(invocation))
                 .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
                 .acceptingLoss(invocation.has(ACCEPT_LOSS));
-        return new Restore.Request(
+        return new RestoreExecutor.Request(
                 completed.apply(call),
                 SnapshotLocations.parseArgument(source),
                 confirmed,
@@ -89,22 +89,22 @@ final class RestoreSourceOptions {
                 .value(Options.CONFIG)
                 .map(file -> problem.fix()
                         .withEachCommand(it ->
-                                it instanceof RestoreCall ? OwnCommand.withConfiguration(it, file.toString()) : it))
+                                it instanceof RestoreCommandLine ? OwnCommand.withConfiguration(it, file.toString()) : it))
                 .map(fix -> new CommandFailed(failure.exitCode(), problem.text(), fix))
                 .orElse(failure);
     }
 
-    private static Moment parseRevision(String text) {
+    private static PointInTime parseRevision(String text) {
         String[] parts = text.split("@", 2);
         long revision = TypedRevision.parse(parts[0]);
         if (parts.length == 1) {
-            return Moment.atRevision(revision);
+            return PointInTime.atRevision(revision);
         }
         if (!parts[1].matches("[0-9a-f]{1,16}")) {
             throw new IllegalArgumentException(
                     "'" + parts[1] + "' is not a cluster's id. That is the part of a snapshot's id before the slash");
         }
-        return Moment.atRevision(revision, ClusterId.parseHex(parts[1]));
+        return PointInTime.atRevision(revision, ClusterId.parseHex(parts[1]));
     }
 
     private static String typed(Option<TypedTime> option, Invocation invocation) {
@@ -114,11 +114,11 @@ final class RestoreSourceOptions {
                 .orElse("");
     }
 
-    private static Moment moment(Invocation invocation) {
+    private static PointInTime moment(Invocation invocation) {
         return invocation
                 .value(AT)
-                .map(time -> Moment.at(time.instant()))
+                .map(time -> PointInTime.at(time.instant()))
                 .or(() -> invocation.value(REVISION))
-                .orElse(Moment.LATEST);
+                .orElse(PointInTime.LATEST);
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.ports.OwnDataCheck;
+import io.etcdaws.backup.ports.DifferingDataGuard;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
@@ -77,7 +77,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
         URI store =
                 location.isPresent() ? location.get() : BackupAccess.of(session).location();
         Observation seen = cluster.observe();
-        return new ToStore(store, seen, OwnDataCheck.compare(seen, cluster));
+        return new ToStore(store, seen, DifferingDataGuard.compare(seen, cluster));
     }
 
     static Path newFile(Path file) throws IOException {

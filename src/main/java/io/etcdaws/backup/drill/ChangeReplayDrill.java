@@ -2,11 +2,11 @@ package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.ReplayProof;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * The part of a drill that replays recorded changes: those after the snapshot if they have a hash, and otherwise those that lead to it. A
  * snapshot that was just saved has none after it.
  */
-record ChangeReplayDrill(Replay replay, BackupInventoryBuilder stored, DrillDirectory place, Path directory) {
+record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored, DrillDirectory place, Path directory) {
     /**
      * Returns what was found, for people; empty if no changes were recorded. Fails if a file is damaged or missing, or the keys differ.
      *
@@ -38,10 +38,10 @@ record ChangeReplayDrill(Replay replay, BackupInventoryBuilder stored, DrillDire
      */
     Optional<String> around(Snapshot snapshot, Path file) throws IOException, RestoreDrill.Skipped {
         ClusterId cluster = snapshot.id().cluster();
-        Candidate tested = BackupInventoryBuilder.candidateOf(snapshot);
-        Optional<Candidate> next =
+        RestoreCandidate tested = BackupInventoryBuilder.candidateOf(snapshot);
+        Optional<RestoreCandidate> next =
                 stored.rankingAt(snapshot.revision(), cluster).nextSnapshot();
-        Optional<Candidate> previous = stored.rankingAt(snapshot.revision() - 1, cluster).snapshots().stream()
+        Optional<RestoreCandidate> previous = stored.rankingAt(snapshot.revision() - 1, cluster).snapshots().stream()
                 .findFirst();
         FetchedChanges after = fetch(tested, next);
         String notes = stored
@@ -90,8 +90,8 @@ record ChangeReplayDrill(Replay replay, BackupInventoryBuilder stored, DrillDire
         }
     }
 
-    private FetchedChanges fetch(Candidate base, Optional<Candidate> next) throws IOException {
-        Moment until = next.map(it -> Moment.of(it.version())).orElse(Moment.LATEST);
+    private FetchedChanges fetch(RestoreCandidate base, Optional<RestoreCandidate> next) throws IOException {
+        PointInTime until = next.map(it -> PointInTime.of(it.version())).orElse(PointInTime.LATEST);
         FetchedChanges changes = stored.continued(base, until, next, directory).changes();
         Optional<FetchedChanges.Stop> damage = changes.stop().filter(FetchedChanges.Stop::recorded);
         if (damage.isPresent()) {
@@ -111,8 +111,8 @@ record ChangeReplayDrill(Replay replay, BackupInventoryBuilder stored, DrillDire
     }
 
     private String replay(Snapshot base, Path file, FetchedChanges changes, String notes) throws IOException {
-        Replay.Result result = replay.onto(file, changes, directory.resolve("replay"));
-        if (result.proof() == ReplayProof.OTHER_KEYS) {
+        ChangeReplayer.Result result = replayer.onto(file, changes, directory.resolve("replay"));
+        if (result.proof() == ReplayHashCheck.OTHER_KEYS) {
             throw new IoProblem(
                     "after a replay of the changes since " + base.point() + ", the keys differ from the recorded hash"
                             + notes,

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.drill;
 
-import io.etcdaws.backup.rules.restore.DrillCheck;
+import io.etcdaws.backup.rules.restore.DrillHashCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -25,13 +25,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The hashes of the cluster's keys at one revision, with which a drill compares, see {@link DrillCheck}. */
+/** The hashes of the cluster's keys at one revision, with which a drill compares, see {@link DrillHashCheck}. */
 final class ClusterKeyHashes {
     private static final String COMPACTED = "the cluster has compacted its history since";
     private static final Fix FOR_NEW_SNAPSHOT =
             Fix.of("save a new snapshot", OwnCommand.SAVE_SNAPSHOT).then("then test it", OwnCommand.VERIFY_SNAPSHOT);
 
-    private final Optional<DrillCheck> check;
+    private final Optional<DrillHashCheck> check;
     private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
     private final List<String> obstacles = new ArrayList<>();
@@ -43,11 +43,11 @@ final class ClusterKeyHashes {
         check = SeenCluster.toBackUp(seen)
                 .map(SeenCluster::view)
                 .filter(view -> view.id().equals(cluster))
-                .map(view -> new DrillCheck(view, snapshot.provenance().member()));
+                .map(view -> new DrillHashCheck(view, snapshot.provenance().member()));
         if (check.isEmpty()) {
             obstacles.add("no member of its cluster " + cluster + " serves");
         }
-        for (Member member : check.map(DrillCheck::witnesses).orElse(List.of())) {
+        for (Member member : check.map(DrillHashCheck::witnesses).orElse(List.of())) {
             seen.addressOf(member, cluster)
                     .map(comparer.endpoints())
                     .ifPresentOrElse(
@@ -79,12 +79,12 @@ final class ClusterKeyHashes {
     String confirm(KeysHash restored, String done) throws IOException, Skipped {
         List<Member> agreeing = comparable(restored, true);
         List<Member> differing = comparable(restored, false);
-        DrillCheck.Result result =
-                check.map(it -> it.of(agreeing.size(), differing.size())).orElse(DrillCheck.Result.NOT_COMPARED);
-        if (result == DrillCheck.Result.SAME) {
+        DrillHashCheck.Result result =
+                check.map(it -> it.of(agreeing.size(), differing.size())).orElse(DrillHashCheck.Result.NOT_COMPARED);
+        if (result == DrillHashCheck.Result.SAME) {
             return done + ", and has the same keys as the cluster (compared with " + names(agreeing) + ")";
         }
-        if (result == DrillCheck.Result.DIFFERENT) {
+        if (result == DrillHashCheck.Result.DIFFERENT) {
             throw new IoProblem(
                     "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
                     Fix.of("find the member whose data differs", OwnCommand.DOCTOR));

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.drill;
 
-import io.etcdaws.backup.rules.restore.DrillRoom;
+import io.etcdaws.backup.rules.restore.DrillDiskSpace;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.Describe;
 import java.io.IOException;
@@ -22,12 +22,12 @@ record DrillDirectory(Path directory, boolean onEtcdsDisk) {
         throw new RestoreDrill.Skipped(
                 Files.isWritable(temporary)
                         ? temporary + " has only " + Describe.megabytes(usual.free()) + " of free space, and "
-                                + Describe.megabytes(new DrillRoom(size).onAnotherDisk()) + " are needed"
+                                + Describe.megabytes(new DrillDiskSpace(size).onAnotherDisk()) + " are needed"
                         : temporary + " is not writable");
     }
 
     boolean hasRoomFor(long size) throws IOException {
-        DrillRoom room = new DrillRoom(size);
+        DrillDiskSpace room = new DrillDiskSpace(size);
         return free() >= (onEtcdsDisk ? room.onEtcdsDisk() : room.onAnotherDisk());
     }
 

@@ -2,7 +2,7 @@ package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -55,7 +55,7 @@ public record LocalRestoreDrill(
 
     private String run(BackupReader backup, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
         // Before the download, which may take long.
-        Replay replay = Replay.withInstalledEtcd(tool(), client);
+        ChangeReplayer replayer = ChangeReplayer.withInstalledEtcd(tool(), client);
         for (Path used : List.of(ScratchDirectory.ON_DISK, dataDirectory)) {
             ScratchDirectory.deleteAbandoned(used);
         }
@@ -69,11 +69,11 @@ public record LocalRestoreDrill(
             Path directory = scratch.path();
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             Path data = directory.resolve("data");
-            replay.tool()
+            replayer.tool()
                     .restoreToCompare(file, data, new EtcdTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
             String report = check(data, snapshot, live, start);
             ScratchDirectory.deleteTree(data);
-            ChangeReplayDrill changes = new ChangeReplayDrill(replay, new BackupInventoryBuilder(backup), place, directory);
+            ChangeReplayDrill changes = new ChangeReplayDrill(replayer, new BackupInventoryBuilder(backup), place, directory);
             return report
                     + changes.around(snapshot, file).map(found -> ". " + found).orElse("");
         } catch (MachineException e) {

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.BackupReader;
-import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
@@ -53,7 +53,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
 
     private Optional<DownloadResources> downloads = Optional.empty();
-    private Optional<CheckResult<BackupLoss>> lostFiles = Optional.empty();
+    private Optional<CheckResult<LostBackupFiles>> lostFiles = Optional.empty();
 
     private BackupAccess(Session session) {
         this.session = session;
@@ -141,14 +141,14 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     @Override
-    public Optional<CheckResult<BackupLoss>> searchLostFiles(
+    public Optional<CheckResult<LostBackupFiles>> searchLostFiles(
             Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
         lostFiles = RestorePorts.Stores.super.searchLostFiles(url, own, operator);
         return lostFiles;
     }
 
     /** Returns the result of {@link #searchLostFiles}, or empty if this command has not searched. */
-    public Optional<CheckResult<BackupLoss>> lostFiles() {
+    public Optional<CheckResult<LostBackupFiles>> lostFiles() {
         return lostFiles;
     }
 

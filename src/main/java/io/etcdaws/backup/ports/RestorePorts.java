@@ -1,8 +1,8 @@
 package io.etcdaws.backup.ports;
 
-import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.restore.BackupLoss;
-import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
+import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -97,7 +97,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         SnapshotStore store(URI location);
 
         /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LostFileSearch#runPatiently}. */
-        default Optional<CheckResult<BackupLoss>> searchLostFiles(
+        default Optional<CheckResult<LostBackupFiles>> searchLostFiles(
                 Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
             return new LostFileSearch(this::store, url, own).runPatiently(operator);
         }
@@ -121,15 +121,15 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         /** Starts a scratch etcd with the data, and fails unless it serves. Returns why that etcd denies this node the rights of root, if it does. */
         Optional<String> serveInScratch(Path dataDirectory) throws IOException, RestoreDrill.Skipped;
 
-        /** Returns a {@link Replay} that uses the installed etcd, or fails if etcd is not installed. */
-        Replay replay(EtcdTool tool) throws IOException;
+        /** Returns a {@link ChangeReplayer} that uses the installed etcd, or fails if etcd is not installed. */
+        ChangeReplayer replay(EtcdTool tool) throws IOException;
 
         default Instant now() {
             return Instant.now();
         }
 
         /** Returns the current boot of this machine, or empty if the system does not report it. */
-        Optional<Boot> boot();
+        Optional<MachineBoot> boot();
 
         /** Starts a monotonic stopwatch for a wait, because the wall clock may step. */
         default Supplier<Duration> stopwatch() {
@@ -164,10 +164,10 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     public static RestorePorts of(Session session, Operator operator) throws CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         return new RestorePorts(
-                new LiveGroup(cluster),
-                new LivePeers(cluster, cluster.client()),
+                new AwsRestoreGroup(cluster),
+                new EtcdRestorePeers(cluster, cluster.client()),
                 BackupAccess.of(session),
-                new LocalMachine(new StartLock(session.settings().peersFile().path()), cluster.client()),
+                new LocalRestoreMachine(new StartLock(session.settings().peersFile().path()), cluster.client()),
                 operator);
     }
 }

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.recovery.Recovering;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.membership.rules.decision.Intervention;
@@ -30,20 +30,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Makes one attempt at a plain {@code restore latest}. Until the tag is written, it checks {@link Recovering} again with new observations of the
+ * Makes one attempt at a plain {@code restore latest}. Until the tag is written, it checks {@link AutomaticRecoveryRules} again with new observations of the
  * group.
  */
-final class AutomaticRestore implements Restore.Gate {
-    private final RestoreAccess access;
-    private final Restore.Request request;
+final class AutomaticRestore implements RestoreExecutor.Gate {
+    private final RestorePortsProvider access;
+    private final RestoreExecutor.Request request;
     private final Interventions audit;
-    private Recovering rule;
+    private AutomaticRecoveryRules rule;
     private boolean begun;
 
-    AutomaticRestore(RestoreAccess access, Recovering rule, Duration timeout, Interventions audit) {
+    AutomaticRestore(RestorePortsProvider access, AutomaticRecoveryRules rule, Duration timeout, Interventions audit) {
         this.access = access;
         this.rule = rule;
-        this.request = Restore.Request.unattended(RestoreCall.of(RestoreCall.LATEST), timeout);
+        this.request = RestoreExecutor.Request.unattended(RestoreCommandLine.of(RestoreCommandLine.LATEST), timeout);
         this.audit = audit;
     }
 
@@ -54,7 +54,7 @@ final class AutomaticRestore implements Restore.Gate {
     Recovery foresee() throws CommandFailed, IOException {
         RestorePorts ports = access.ports();
         Silent operator = new Silent(ports.operator());
-        try (Restore restore =
+        try (RestoreExecutor restore =
                 open(new RestorePorts(ports.aws(), ports.peers(), ports.stores(), ports.machine(), operator))) {
             Recovery planned = restore.foresee().orElseThrow();
             // Not after a refusal, whose cause may be a file that was damaged on its way.
@@ -64,7 +64,7 @@ final class AutomaticRestore implements Restore.Gate {
     }
 
     void run() throws CommandFailed, IOException {
-        try (Restore restore = open(access.ports())) {
+        try (RestoreExecutor restore = open(access.ports())) {
             RestorePlan plan = restore.plan();
             begun = true;
             restore.apply(plan);
@@ -76,8 +76,8 @@ final class AutomaticRestore implements Restore.Gate {
         return begun;
     }
 
-    private Restore open(RestorePorts ports) throws CommandFailed, IOException {
-        return new Restore(ports, access.tool(), access.target(), request, this);
+    private RestoreExecutor open(RestorePorts ports) throws CommandFailed, IOException {
+        return new RestoreExecutor(ports, access.tool(), access.target(), request, this);
     }
 
     @Override
@@ -87,10 +87,10 @@ final class AutomaticRestore implements Restore.Gate {
     }
 
     @Override
-    public Optional<Recovery> admit(Choice choice, Candidate data, Observation seen) throws CommandFailed {
+    public Optional<Recovery> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
         rule = rule.seeing(seen);
-        refuse(rule.objection(choice, data));
-        return Optional.of(rule.recordOf(choice, data));
+        refuse(rule.objection(selection, data));
+        return Optional.of(rule.recordOf(selection, data));
     }
 
     /** Writes the line of the audit log before the data can serve, so that even a killed process leaves no recovery without that line. */

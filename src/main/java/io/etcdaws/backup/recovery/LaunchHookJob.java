@@ -1,7 +1,7 @@
 package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.jobs.BackupJobDependencies;
-import io.etcdaws.backup.rules.recovery.BlockedReplacement;
+import io.etcdaws.backup.rules.recovery.BlockedReplacementRules;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Completes this node's launch hook if an automatic recovery could otherwise wait for ever. {@link BlockedReplacement} decides. */
+/** Completes this node's launch hook if an automatic recovery could otherwise wait for ever. {@link BlockedReplacementRules} decides. */
 public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     private static final Logger log = LoggerFactory.getLogger(LaunchHookJob.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
@@ -29,9 +29,9 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     public record State(Optional<Instant> blockingSince, Instant nextLook) {}
 
     private final BackupJobDependencies parts;
-    private final Supplier<RestoreAccess> restores;
+    private final Supplier<RestorePortsProvider> restores;
 
-    public LaunchHookJob(BackupJobDependencies parts, Supplier<RestoreAccess> restores) {
+    public LaunchHookJob(BackupJobDependencies parts, Supplier<RestorePortsProvider> restores) {
         this.parts = parts;
         this.restores = restores;
     }
@@ -49,14 +49,14 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     @Override
     public State observed(State state, Occasion occasion) {
         Observation seen = occasion.seen();
-        return parts.settings().recoverAfter().isPresent() && new BlockedReplacement(seen).isPossible()
+        return parts.settings().recoverAfter().isPresent() && new BlockedReplacementRules(seen).isPossible()
                 ? new State(Optional.of(state.blockingSince().orElse(seen.now())), state.nextLook())
                 : initial();
     }
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
-        BlockedReplacement rule = new BlockedReplacement(occasion.seen());
+        BlockedReplacementRules rule = new BlockedReplacementRules(occasion.seen());
         boolean isDue = occasion.fresh()
                 && occasion.hasReached(state.nextLook())
                 && state.blockingSince().filter(rule::hasLasted).isPresent();
@@ -68,17 +68,17 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
         });
     }
 
-    private boolean haveSignsEnded(BlockedReplacement rule) throws IOException {
+    private boolean haveSignsEnded(BlockedReplacementRules rule) throws IOException {
         if (parts.settings().snapshots().location().isEmpty()) {
             return false;
         }
         SnapshotRepository store = parts.store().snapshots(rule.seen());
         Instant now = store.now();
-        return rule.haveEnded(new SignFiles(store.group(), parts.settings().maxLoss()).read(now), now);
+        return rule.haveEnded(new SignOfLifeFiles(store.group(), parts.settings().maxLoss()).read(now), now);
     }
 
-    private void complete(BlockedReplacement rule) throws CommandFailed, IOException {
-        try (RestoreAccess access = restores.get()) {
+    private void complete(BlockedReplacementRules rule) throws CommandFailed, IOException {
+        try (RestorePortsProvider access = restores.get()) {
             String done = access.completeLaunchHook(rule.seen());
             log.info("{}; {}", rule.describe(), done);
         }

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.jobs.BackupJobDependencies;
-import io.etcdaws.backup.rules.recovery.LastSigns;
-import io.etcdaws.backup.rules.recovery.Seat;
+import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
@@ -37,7 +37,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
      * @param failure why the store does not take the signs. This node still remembers them
      */
     public record State(
-            LastSigns life,
+            LastSignsOfLife life,
             Instant nextSign,
             Instant nextCleanup,
             Optional<Duration> storeAhead,
@@ -51,7 +51,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
 
     @Override
     public State initial() {
-        return new State(LastSigns.NONE, Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty());
+        return new State(LastSignsOfLife.NONE, Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty());
     }
 
     @Override
@@ -94,11 +94,11 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         Instant asked = parts.clock().instant();
         Instant nextSign = asked.plus(BETWEEN_SIGNS);
         ChangeSource.Confirmed read;
-        List<Seat> members;
+        List<MemberPlacement> members;
         try {
             read = parts.client().changesOf(parts.own(seen)).confirmed();
             members = EtcdException.await(parts.client().members(parts.own(seen), true)).members().stream()
-                    .map(member -> Seat.of(member, seen))
+                    .map(member -> MemberPlacement.of(member, seen))
                     .toList();
         } catch (EtcdException e) {
             // A member without quorum is the rounds' concern.
@@ -115,8 +115,8 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
                     Instant told = snapshots.now();
                     ahead = Optional.of(Duration.between(parts.clock().instant(), told));
                 }
-                SignFiles files =
-                        new SignFiles(snapshots.group(), parts.settings().maxLoss());
+                SignOfLifeFiles files =
+                        new SignOfLifeFiles(snapshots.group(), parts.settings().maxLoss());
                 SignOfLife sign = signOf(read, asked, ahead).orElseThrow();
                 files.write(sign, members);
                 if (cleansUp) {
@@ -127,9 +127,9 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         } catch (IOException e) {
             failure = Optional.of(JobFailure.reason(e));
         }
-        LastSigns life = signOf(read, asked, ahead)
+        LastSignsOfLife life = signOf(read, asked, ahead)
                 .map(sign -> before.life()
-                        .and(new LastSigns(List.of(sign), members))
+                        .and(new LastSignsOfLife(List.of(sign), members))
                         .pruned(parts.settings().maxLoss()))
                 .orElse(before.life());
         return new State(life, nextSign, nextCleanup, ahead, failure);

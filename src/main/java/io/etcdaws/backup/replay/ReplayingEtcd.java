@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs the installed etcd to apply the log of a {@link Replay}. */
-public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Replay.Applier {
+/** Runs the installed etcd to apply the log of a {@link ChangeReplayer}. */
+public record ReplayingEtcd(Path program, HttpEtcdClient client) implements ChangeReplayer.Applier {
     private static final Duration TIME_TO_APPLY = Duration.ofHours(1);
 
     /** etcd has this long to write the replayed changes to its database. It normally writes ten times a second. */
@@ -30,7 +30,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
     private static final int POLLS_PER_METRICS = 20;
 
     @Override
-    public Replay.Applied apply(Path directory, long lastEntry, long revision, Optional<RecordedKeyHash> hash)
+    public ChangeReplayer.Applied apply(Path directory, long lastEntry, long revision, Optional<RecordedKeyHash> hash)
             throws IOException {
         try {
             return run(directory, lastEntry, revision, hash, Optional.empty());
@@ -38,16 +38,16 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
             if (!String.valueOf(e.getMessage()).contains(ENTRY_TOO_LARGE)) {
                 throw e;
             }
-            return run(directory, lastEntry, revision, hash, Optional.of(LogMessage.takeFrom(directory, lastEntry)));
+            return run(directory, lastEntry, revision, hash, Optional.of(RaftAppendMessage.takeFrom(directory, lastEntry)));
         }
     }
 
-    private Replay.Applied run(
+    private ChangeReplayer.Applied run(
             Path directory,
             long lastEntry,
             long revision,
             Optional<RecordedKeyHash> recorded,
-            Optional<LogMessage> message)
+            Optional<RaftAppendMessage> message)
             throws IOException {
         try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
             if (message.isPresent()) {
@@ -66,7 +66,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
                     "etcd does not replay the changes");
             long reached = EtcdException.await(client.metrics(etcd.endpoint())).revision();
             if (reached != revision) {
-                return new Replay.Applied(reached, Optional.empty());
+                return new ChangeReplayer.Applied(reached, Optional.empty());
             }
             Optional<KeysHash> hash = hashAt(recorded, etcd);
             etcd.awaitDatabase(
@@ -75,7 +75,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
                 etcd.awaitCompaction();
                 hash = hashAt(recorded, etcd);
             }
-            return new Replay.Applied(reached, hash);
+            return new ChangeReplayer.Applied(reached, hash);
         } catch (EtcdException e) {
             throw new IOException("the etcd that replays the changes does not answer: " + e.getMessage(), e);
         }
@@ -85,7 +85,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
      * Sends the message to etcd, and returns false if the connection is refused. Another process may have taken a port and answered for the metrics.
      * This etcd then ends, and is started again.
      */
-    private boolean delivers(Endpoint etcd, LogMessage message) {
+    private boolean delivers(Endpoint etcd, RaftAppendMessage message) {
         try {
             EtcdException.await(client.deliver(etcd, message.cluster(), message.file()));
             return true;

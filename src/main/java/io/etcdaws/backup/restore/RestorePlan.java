@@ -1,9 +1,9 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.stages.NextStep;
-import io.etcdaws.backup.rules.stages.Traces;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Choice;
+import io.etcdaws.backup.rules.stages.RestoreStep;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.model.Observation;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,16 +17,16 @@ public sealed interface RestorePlan {
      * The plan is to begin a new restore of this data.
      *
      * @param directory the data directory that was made from the data, and tested
-     * @param choice what the data was chosen from
+     * @param selection what the data was chosen from
      */
-    record Begin(Candidate data, Path directory, Choice choice, List<String> lines) implements RestorePlan {}
+    record Begin(RestoreCandidate data, Path directory, RestoreSelection selection, List<String> lines) implements RestorePlan {}
 
     /**
      * The plan is to finish a restore that was interrupted.
      *
      * @param disk what the step was decided from, together with {@code seen}
      */
-    record Finish(NextStep.Resume step, Traces disk, Observation seen) implements RestorePlan {
+    record Finish(RestoreStep.Resume step, RestoreDiskState disk, Observation seen) implements RestorePlan {
         @Override
         public List<String> lines() {
             return List.of(
@@ -35,7 +35,7 @@ public sealed interface RestorePlan {
     }
 
     /** The plan is to finish cancelling a restore whose cancellation was interrupted. */
-    record Cancel(NextStep.Cancel step, Traces disk, Observation seen) implements RestorePlan {
+    record Cancel(RestoreStep.Cancel step, RestoreDiskState disk, Observation seen) implements RestorePlan {
         @Override
         public List<String> lines() {
             return List.of(

@@ -3,9 +3,9 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.backup.rules.restore.Terms;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
@@ -24,23 +24,23 @@ import java.util.Optional;
 record RestorePlanner(
         RestorePorts ports,
         EtcdTool tool,
-        RestoredData data,
-        Workspace workspace,
+        DataDirectorySwap data,
+        RestoreWorkspace workspace,
         Policy policy,
-        Restore.Request request,
-        Restore.Gate gate) {
+        RestoreExecutor.Request request,
+        RestoreExecutor.Gate gate) {
     /**
      * Holds the chosen data before it is fetched.
      *
      * @param origin fetches the data, from the group or from a URL
      * @param group knows what the data replaces in this group
-     * @param recovery the result of {@link Restore.Gate#admit}
+     * @param recovery the result of {@link RestoreExecutor.Gate#admit}
      */
-    record Chosen(Chooser origin, Chooser group, Optional<Recovery> recovery) {}
+    record Chosen(RestoreSourceLoader origin, RestoreSourceLoader group, Optional<Recovery> recovery) {}
 
     Chosen choose(Observation seen) throws CommandFailed, IOException {
-        Search search = new Search(ports, workspace, request);
-        Terms terms = Terms.in(
+        RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
+        RestoreConsent consent = RestoreConsent.in(
                 seen,
                 request.call(),
                 !request.confirmed(),
@@ -48,30 +48,30 @@ record RestorePlanner(
                         .record()
                         .filter(it -> it.wentBackFor(request.call()))
                         .isPresent());
-        NodeData nodes = ports.operator()
+        NodeDataFinder nodes = ports.operator()
                 .progress("Examining the data of the nodes")
-                .during(() -> new NodeData(ports, tool, data, workspace, seen));
+                .during(() -> new NodeDataFinder(ports, tool, data, workspace, seen));
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
         boolean isElsewhere = request.location().isPresent();
-        Chooser origin = isElsewhere ? search.withoutGroup() : search.inGroup(nodes, terms);
-        Candidate first = origin.choose().candidate();
-        Chooser group = isElsewhere ? search.inGroupFromUrl(nodes, terms, origin.choose()) : origin;
-        group.add(new OutsideSearch(ports, data, group.choice().inventory()).find(first, seen));
+        RestoreSourceLoader origin = isElsewhere ? resolver.withoutGroup() : resolver.inGroup(nodes, consent);
+        RestoreCandidate first = origin.choose().candidate();
+        RestoreSourceLoader group = isElsewhere ? resolver.inGroupFromUrl(nodes, consent, origin.choose()) : origin;
+        group.add(new OutsideMemberSearch(ports, data, group.choice().inventory()).find(first, seen));
         group.choose();
         return new Chosen(origin, group, gate.admit(group.choice(), first, seen));
     }
 
     RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
         Chosen chosen = choose(seen);
-        Chooser origin = chosen.origin();
-        Chooser group = chosen.group();
+        RestoreSourceLoader origin = chosen.origin();
+        RestoreSourceLoader group = chosen.group();
 
         long highestRevision = group.choice().inventory().highestRevision();
-        Preparation preparation = new Preparation(ports, tool, workspace, policy);
-        Preparation.Prepared prepared = origin.use(
-                preparation, (source, database) -> preparation.prepare(source, database, highestRevision, seen.self()));
+        DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, policy);
+        DataDirectoryPreparer.Prepared prepared = origin.use(
+                preparer, (source, database) -> preparer.prepare(source, database, highestRevision, seen.self()));
 
-        Candidate restored = prepared.data();
+        RestoreCandidate restored = prepared.data();
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + restored));
         lines.addAll(prepared.findings());
         lines.addAll(notes(restored));
@@ -83,7 +83,7 @@ record RestorePlanner(
         return new RestorePlan.Begin(restored, prepared.directory(), group.choice(), lines);
     }
 
-    private List<String> notes(Candidate chosen) throws IOException {
+    private List<String> notes(RestoreCandidate chosen) throws IOException {
         List<String> lines = new ArrayList<>();
         if (chosen.version().cluster().isEmpty()) {
             lines.add("The file does not say which cluster it is from; check that it is the right one");
@@ -103,19 +103,19 @@ record RestorePlanner(
     }
 
     /** Returns the lines of the plan that name what the group's backup has beyond the restored data. */
-    private List<String> otherData(Chooser group, Candidate restored, Observation seen) throws IOException {
+    private List<String> otherData(RestoreSourceLoader group, RestoreCandidate restored, Observation seen) throws IOException {
         Optional<BackupInventoryBuilder> backup = group.backup();
-        Choice choice = group.choice();
+        RestoreSelection selection = group.choice();
         List<String> lines = new ArrayList<>();
         if (backup.isEmpty()) {
             return lines;
         }
         // These lines are hints. The choice reports a store that fails if it needs the changes.
         try {
-            Terms terms = choice.intent().terms();
-            Optional<ClusterId> forgotten = choice.forgottenCluster(restored);
+            RestoreConsent consent = selection.intent().terms();
+            Optional<ClusterId> forgotten = selection.forgottenCluster(restored);
             if (forgotten.isPresent()) {
-                Choice end = backup.get().endOf(forgotten.get(), terms, Optional.of(seen));
+                RestoreSelection end = backup.get().endOf(forgotten.get(), consent, Optional.of(seen));
                 end.best()
                         .ifPresent(it -> lines.add(Fix.of(
                                         "An earlier cluster of this group has left data with more changes: " + it
@@ -129,8 +129,8 @@ record RestorePlanner(
                                 + (restored.version().revision() + 1) + " to "
                                 + last.get().last() + ", until " + last.get().at())
                         .then(
-                                restored.kind() == Candidate.Kind.SNAPSHOT
-                                        ? toKeepChanges(backup.get(), restored, terms, seen)
+                                restored.kind() == RestoreCandidate.Kind.SNAPSHOT
+                                        ? toKeepChanges(backup.get(), restored, consent, seen)
                                         : Fix.NONE)
                         .toString());
             }
@@ -140,9 +140,9 @@ record RestorePlanner(
         return lines;
     }
 
-    private static Fix toKeepChanges(BackupInventoryBuilder backup, Candidate snapshot, Terms terms, Observation seen)
+    private static Fix toKeepChanges(BackupInventoryBuilder backup, RestoreCandidate snapshot, RestoreConsent consent, Observation seen)
             throws IOException {
-        Choice end = backup.endOf(snapshot.version().cluster().orElseThrow(), terms, Optional.of(seen));
+        RestoreSelection end = backup.endOf(snapshot.version().cluster().orElseThrow(), consent, Optional.of(seen));
         return end.best()
                 .filter(it -> it.version().revision() > snapshot.version().revision())
                 .map(it -> Fix.of("to keep them, or those up to an earlier time, run", end.commandFor(it)))

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.S3ObjectVersion;
-import io.etcdaws.backup.rules.restore.DeletionSeries;
+import io.etcdaws.backup.rules.restore.FileDeletionSeries;
 import io.etcdaws.backup.store.S3Versions;
 import java.io.IOException;
 import java.time.Instant;
@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * Follows a {@link DeletionSeries} back through the files of one directory. It lists samples, so a long series costs few requests.
+ * Follows a {@link FileDeletionSeries} back through the files of one directory. It lists samples, so a long series costs few requests.
  *
  * @param nameAt gives the text after which the files from a position on sort. A position is a revision or a second
  * @param counts selects the files that belong to the backup
@@ -22,11 +22,11 @@ record DeletionSeriesTracer(
 
     /** When the series began that has hit the files at a position. The step doubles inside the series, and then halves towards its beginning. */
     Optional<Instant> began(Instant loss, long start, long firstStep) throws IOException {
-        Optional<DeletionSeries> near = DeletionSeries.near(loss, sampleAt(start));
+        Optional<FileDeletionSeries> near = FileDeletionSeries.near(loss, sampleAt(start));
         if (near.isEmpty()) {
             return Optional.empty();
         }
-        DeletionSeries series = near.get();
+        FileDeletionSeries series = near.get();
         long position = start;
         long step = firstStep;
         boolean hasOvershot = false;

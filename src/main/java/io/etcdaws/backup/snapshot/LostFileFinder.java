@@ -2,10 +2,10 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.S3ObjectVersion;
-import io.etcdaws.backup.rules.restore.BackupLoss;
-import io.etcdaws.backup.rules.restore.BackupLoss.State;
-import io.etcdaws.backup.rules.restore.DeletionSeries;
-import io.etcdaws.backup.rules.restore.SnapshotLoss;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
+import io.etcdaws.backup.rules.restore.LostBackupFiles.State;
+import io.etcdaws.backup.rules.restore.FileDeletionSeries;
+import io.etcdaws.backup.rules.restore.LostSnapshotDetector;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -67,12 +67,12 @@ final class LostFileFinder {
     }
 
     /** Empty if files were only pruned, or uploaded again unchanged. The changes after the newest snapshot are never pruned. */
-    Optional<BackupLoss> find() throws IOException {
+    Optional<LostBackupFiles> find() throws IOException {
         Optional<Snapshot> newest = newest(any -> true);
         ChangeFileVersions.Fate changes =
                 newest.isPresent() ? changesAfter(newest.get()).writtenBefore(NOW) : ChangeFileVersions.Fate.NO_FILES;
         List<State> beforeLosses = new ArrayList<>();
-        Optional<Instant> ofSnapshots = SnapshotLoss.began(
+        Optional<Instant> ofSnapshots = LostSnapshotDetector.began(
                 snapshotFiles, descriptions.stream().map(S3ObjectVersion::written).toList());
         if (ofSnapshots.isPresent()) {
             beforeLosses.add(stateAt(lastIntact(ofSnapshots.get())));
@@ -85,7 +85,7 @@ final class LostFileFinder {
             return Optional.empty();
         }
         Optional<DataStateVersion> lostSnapshot = newest.filter(this::isLost).map(Snapshot::version);
-        return Optional.of(new BackupLoss(
+        return Optional.of(new LostBackupFiles(
                 group.toString(),
                 stateAt(incidentBegan(furthest.get().time(), beforeLosses)),
                 furthest.get(),
@@ -110,7 +110,7 @@ final class LostFileFinder {
     private Instant incidentBegan(Instant loss, List<State> beforeLosses) throws IOException {
         List<Instant> times = beforeLosses.stream()
                 .map(State::time)
-                .filter(it -> SnapshotLoss.isOneIncident(it, loss))
+                .filter(it -> LostSnapshotDetector.isOneIncident(it, loss))
                 .collect(Collectors.toCollection(ArrayList::new));
         for (SnapshotFileVersions cluster : clusters) {
             Optional<Snapshot> last = newest(
@@ -122,7 +122,7 @@ final class LostFileFinder {
         }
         // The snapshots that are kept for days lie between pruned ones, where a trace ends.
         Instant traced = Collections.min(times);
-        return new DeletionSeries(loss, traced, traced)
+        return new FileDeletionSeries(loss, traced, traced)
                 .extendedBy(snapshotFiles)
                 .began();
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
-import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.CheckResult;
@@ -33,12 +33,12 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /** For advice, which must not delay a command. It gives up at the first request that fails or hangs. */
-    public Optional<CheckResult<BackupLoss>> run() {
+    public Optional<CheckResult<LostBackupFiles>> run() {
         return search(LostFileSearch::inTime, log::debug);
     }
 
     /** For a command that depends on the result. It waits out a short fault, and warns if it can never search. */
-    public Optional<CheckResult<BackupLoss>> runPatiently(Consumer<String> operator) {
+    public Optional<CheckResult<LostBackupFiles>> runPatiently(Consumer<String> operator) {
         AtomicBoolean told = new AtomicBoolean();
         Predicate<Exception> waitsFor = failure -> {
             boolean mayPass = AwsFailure.mayPass(failure) && !S3Versions.areUnavailable(failure);
@@ -62,7 +62,7 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
         return Threads.within("lost-files", PATIENCE, late, request::run);
     }
 
-    private Optional<CheckResult<BackupLoss>> search(S3Versions.Sender sender, Consumer<String> operator) {
+    private Optional<CheckResult<LostBackupFiles>> search(S3Versions.Sender sender, Consumer<String> operator) {
         if (url.map(stores)
                 .or(() -> own.map(it -> it.group().store()))
                 .flatMap(SnapshotStore::versions)
@@ -70,14 +70,14 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
             return Optional.empty();
         }
         try {
-            Optional<BackupLoss> loss = url.isPresent()
+            Optional<LostBackupFiles> loss = url.isPresent()
                     ? findAt(url.get(), sender)
                     : filesOf(own.orElseThrow().group(), sender).find();
             return Optional.of(loss.isPresent() ? new CheckResult.Failed<>(loss.get()) : new CheckResult.Passed<>());
         } catch (IOException e) {
             if (S3Versions.areUnavailable(e)) {
                 // Roles of earlier releases may not list versions, and a restore must work with them, too.
-                operator.accept(BackupLoss.CANNOT_CHECK + e.getMessage());
+                operator.accept(LostBackupFiles.CANNOT_CHECK + e.getMessage());
                 return Optional.empty();
             }
             return Optional.of(new CheckResult.CouldNotRun<>(FileErrors.problem(e)));
@@ -85,7 +85,7 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
     }
 
     /** An emptied location no longer shows whether its URL names a group, but its versions do. */
-    private Optional<BackupLoss> findAt(URI named, S3Versions.Sender sender) throws IOException {
+    private Optional<LostBackupFiles> findAt(URI named, S3Versions.Sender sender) throws IOException {
         Optional<GroupBackupLocation> asGroup = new BackupUrl(named, stores).asGroup();
         if (asGroup.isPresent()) {
             LostFileFinder files = filesOf(asGroup.get(), sender);
@@ -95,7 +95,7 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
         }
         SnapshotStore location = stores.apply(named);
         for (GroupBackupLocation below : GroupBackupLocation.in(versionsOf(location, sender).asOf(Instant.MAX))) {
-            Optional<BackupLoss> loss =
+            Optional<LostBackupFiles> loss =
                     filesOf(new GroupBackupLocation(location, below.name()), sender).find();
             if (loss.isPresent()) {
                 return loss;

@@ -3,8 +3,8 @@ package io.etcdaws.backup.undo;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
@@ -40,7 +40,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
                     "etcd is only at revision " + present + ", but the backup has revision "
                             + lost.get().last() + " of " + lost.get().at()
                             + ". So a clock is wrong, or the cluster has lost writes, and its revisions are not those of the backup",
-                    toGoBack(Moment.at(time)));
+                    toGoBack(PointInTime.at(time)));
         }
         try {
             return all.finder(cluster, now, Optional.of(present))
@@ -51,13 +51,13 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     e.before() == 0
-                            ? whyNothingEarlier(Moment.at(time)).after(e.getMessage() + ". Note that ")
+                            ? whyNothingEarlier(PointInTime.at(time)).after(e.getMessage() + ". Note that ")
                             : Problem.of(e.getMessage() + ". The command history shows the revisions of a key"));
         }
     }
 
     /** Explains that a moment is before all that the backup has. */
-    Problem whyNothingEarlier(Moment moment) throws IOException {
+    Problem whyNothingEarlier(PointInTime point) throws IOException {
         List<Snapshot> own = all.trusted(cluster);
         String begins = own.isEmpty()
                 ? all + " has no snapshot of cluster " + cluster
@@ -70,13 +70,13 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
                 .map(id -> new Problem(
                         begins + ". Before it, the group had cluster " + id.cluster()
                                 + ", and undo cannot go back behind a restore",
-                        toGoBack(moment)))
+                        toGoBack(point)))
                 .orElse(Problem.of(begins));
     }
 
-    private static Fix toGoBack(Moment moment) {
+    private static Fix toGoBack(PointInTime point) {
         return Fix.of(
                 "to take the whole cluster back, run",
-                RestoreCall.of(RestoreCall.LATEST).at(moment).replacing(true));
+                RestoreCommandLine.of(RestoreCommandLine.LATEST).at(point).replacing(true));
     }
 }

@@ -4,9 +4,9 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.DataRanking;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -60,9 +60,9 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
 
         private KeysAtRevision readBackup(CurrentClusterBackup from, long revision) throws IOException, CommandFailed {
             BackupInventoryBuilder stored = new BackupInventoryBuilder(from.all());
-            DataRanking ranking = stored.rankingAt(revision, from.cluster());
+            RestoreCandidateRanking ranking = stored.rankingAt(revision, from.cluster());
             Set<String> obstacles = new LinkedHashSet<>();
-            for (Candidate candidate : ranking.toReadKeysFrom()) {
+            for (RestoreCandidate candidate : ranking.toReadKeysFrom()) {
                 Snapshot snapshot = stored.snapshotOf(candidate);
                 progress.accept("etcd has compacted revision " + revision + "; reading snapshot " + snapshot.point());
                 try {
@@ -74,7 +74,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
                 }
             }
             Problem why = ranking.firstSnapshot().isEmpty()
-                    ? from.whyNothingEarlier(Moment.atRevision(revision))
+                    ? from.whyNothingEarlier(PointInTime.atRevision(revision))
                     : Problem.of(String.join("; ", obstacles));
             throw new CommandFailed(
                     ExitCode.REFUSED,

@@ -2,7 +2,7 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.health.rules.Checkup.Stored;
 import io.etcdaws.model.Observation;
@@ -83,7 +83,7 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
                         loss -> list.fail(
                                 CheckName.SNAPSHOTS,
                                 "the snapshots of this cluster are gone, but the bucket has old versions. " + loss,
-                                save.then(BackupLoss.TO_READ + ", run", OwnCommand.listSnapshotsAsOf(loss.since()))),
+                                save.then(LostBackupFiles.TO_READ + ", run", OwnCommand.listSnapshotsAsOf(loss.since()))),
                         () -> list.fail(CheckName.SNAPSHOTS, "this cluster has no snapshot yet", save));
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.restore.BackupLoss;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.model.Observation;
@@ -76,7 +76,7 @@ public final class Checkup {
             Optional<Instant> lastDrill,
             Optional<OrphanedSnapshots> orphaned,
             Optional<Problem> unsafeNeighbor,
-            Optional<BackupLoss> loss,
+            Optional<LostBackupFiles> loss,
             Optional<RecordingHealth> recording,
             Optional<Check> bucket,
             Optional<String> problem) {

@@ -11,8 +11,8 @@ import io.etcdaws.backup.jobs.RecordChangesJob;
 import io.etcdaws.backup.jobs.RestorableRangesJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
 import io.etcdaws.backup.recovery.LaunchHookJob;
-import io.etcdaws.backup.recovery.RecoveryJob;
-import io.etcdaws.backup.recovery.RestoreAccess;
+import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
+import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.recovery.SignOfLifeJob;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotProvenance;
@@ -82,7 +82,7 @@ public final class Jobs implements RoundListener {
             MaintenanceClient client,
             LazySnapshotStore store,
             RestoreDrill drill,
-            Supplier<RestoreAccess> restores,
+            Supplier<RestorePortsProvider> restores,
             OwnDisk disk,
             WitnessStore witnesses,
             VerdictStore verdicts,
@@ -100,7 +100,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
             new Entry<>("restorable", RestorableRangesJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
-            new Entry<>("recovery", it -> new RecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
+            new Entry<>("recovery", it -> new AutomaticRecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
             new Entry<>("launch-hook", it -> new LaunchHookJob(it, it.restores())),
             new Entry<>(
                     "compare",

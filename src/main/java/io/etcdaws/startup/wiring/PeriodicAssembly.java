@@ -5,7 +5,7 @@ import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
-import io.etcdaws.backup.recovery.SessionAccess;
+import io.etcdaws.backup.recovery.SessionRestoreAccess;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.DownloadCache;
@@ -160,7 +160,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                         client,
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
-                () -> new SessionAccess(
+                () -> new SessionRestoreAccess(
                         Session.within(system, settings, new RestoreCommand(), Commands.ALL), downloads),
                 new DatabaseDirectory(settings.dataDirectory().path()),
                 new WitnessFile(settings.peersFile().path()),

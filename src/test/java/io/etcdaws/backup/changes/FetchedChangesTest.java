@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -55,7 +55,7 @@ public class FetchedChangesTest {
         store(first, last, content(first, last));
     }
 
-    private FetchedChanges fetch(Moment until) throws IOException {
+    private FetchedChanges fetch(PointInTime until) throws IOException {
         return FetchedChanges.from(files(), 1, until, Long.MAX_VALUE, directory);
     }
 
@@ -77,8 +77,8 @@ public class FetchedChangesTest {
         store(6, 6);
         store(4, 7);
 
-        assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L), revisionsIn(fetch(Moment.LATEST)));
-        assertEquals(Optional.empty(), fetch(Moment.LATEST).stop());
+        assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L), revisionsIn(fetch(PointInTime.LATEST)));
+        assertEquals(Optional.empty(), fetch(PointInTime.LATEST).stop());
     }
 
     @Test
@@ -87,7 +87,7 @@ public class FetchedChangesTest {
         store(4, 6);
         store(9, 9);
 
-        FetchedChanges changes = fetch(Moment.atRevision(5));
+        FetchedChanges changes = fetch(PointInTime.atRevision(5));
         assertEquals(List.of(2L, 3L, 4L, 5L), revisionsIn(changes));
         assertEquals(3, changes.hash().orElseThrow().revision());
         assertEquals(Optional.empty(), changes.stop());
@@ -101,28 +101,28 @@ public class FetchedChangesTest {
         store(4, 5, damaged);
         store(6, 7);
 
-        assertEquals(List.of(2L, 3L), revisionsIn(fetch(Moment.LATEST)));
-        assertTrue(fetch(Moment.LATEST).stop().orElseThrow().why().contains("is damaged"));
+        assertEquals(List.of(2L, 3L), revisionsIn(fetch(PointInTime.LATEST)));
+        assertTrue(fetch(PointInTime.LATEST).stop().orElseThrow().why().contains("is damaged"));
 
         store(3, 6);
-        assertEquals(7, fetch(Moment.LATEST).revision());
+        assertEquals(7, fetch(PointInTime.LATEST).revision());
     }
 
     @Test
     void tellsAMissingFileFromChangesThatHaveExpired() throws IOException {
         store(6, 7);
 
-        assertTrue(fetch(Moment.LATEST).stop().orElseThrow().why().contains("revisions 2 to 5 is missing"));
+        assertTrue(fetch(PointInTime.LATEST).stop().orElseThrow().why().contains("revisions 2 to 5 is missing"));
         assertEquals(
                 Optional.empty(),
-                FetchedChanges.from(files(), 1, Moment.LATEST, 7, directory).stop());
+                FetchedChanges.from(files(), 1, PointInTime.LATEST, 7, directory).stop());
     }
 
     @Test
     void ignoresARevisionThatWasIncompleteWhenTheWatchEnded() throws IOException {
         store(2, 3, content(2, 4));
 
-        assertEquals(List.of(2L, 3L), revisionsIn(fetch(Moment.LATEST)));
+        assertEquals(List.of(2L, 3L), revisionsIn(fetch(PointInTime.LATEST)));
     }
 
     @Test

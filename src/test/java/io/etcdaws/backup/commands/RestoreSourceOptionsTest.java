@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.startup.wiring.CommandLines;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RestoreSourceOptionsTest {
     @Test
     void anAdvisedRevisionKeepsItsClusterOnTheCommandLine() {
-        Moment advised = Moment.atRevision(12, Samples.CLUSTER);
+        PointInTime advised = PointInTime.atRevision(12, Samples.CLUSTER);
 
         assertEquals(
                 Optional.of(advised),

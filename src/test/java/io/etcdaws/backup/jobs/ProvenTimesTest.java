@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class ProvenTimesTest {
         return truth.lastKey();
     }
 
-    private Moment prove(Instant time) throws IOException, RevisionAtTimeFinder.Unproven {
+    private PointInTime prove(Instant time) throws IOException, RevisionAtTimeFinder.Unproven {
         Optional<Confirmed> serving = Optional.of(cluster.etcd.confirmed()).filter(it -> serves);
         return new RevisionAtTimeFinder(
                         cluster.snapshots,

@@ -6,7 +6,7 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderState;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -153,7 +153,7 @@ final class RecordingCluster implements AutoCloseable {
     /** The revision that a restore reaches from an earlier one. It reads and checks each file. */
     long restorableFrom(long revision) throws IOException {
         Path copies = Files.createTempDirectory(directory, "copies");
-        return FetchedChanges.from(files, revision, Moment.LATEST, Long.MAX_VALUE, copies)
+        return FetchedChanges.from(files, revision, PointInTime.LATEST, Long.MAX_VALUE, copies)
                 .revision();
     }
 

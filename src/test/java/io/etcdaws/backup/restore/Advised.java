@@ -1,6 +1,6 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.CommandFailed;
@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** A restore or an export that a failure advises, and the instance to run it on unless it is this one. */
-public record Advised(RestoreCall call, Optional<InstanceId> on) {
+public record Advised(RestoreCommandLine call, Optional<InstanceId> on) {
     public static List<Advised> allIn(Problem problem) {
         return problem.fix().steps().stream()
                 .flatMap(step -> step
                         .command()
-                        .filter(RestoreCall.class::isInstance)
-                        .map(it -> new Advised((RestoreCall) it, step.on()))
+                        .filter(RestoreCommandLine.class::isInstance)
+                        .map(it -> new Advised((RestoreCommandLine) it, step.on()))
                         .stream())
                 .toList();
     }
@@ -24,7 +24,7 @@ public record Advised(RestoreCall call, Optional<InstanceId> on) {
         return allIn(problem).stream().reduce((earlier, later) -> later);
     }
 
-    public static RestoreCall by(CommandFailed failure) {
+    public static RestoreCommandLine by(CommandFailed failure) {
         return lastIn(failure.problem())
                 .orElseThrow(() -> new AssertionError("no advice", failure))
                 .call();

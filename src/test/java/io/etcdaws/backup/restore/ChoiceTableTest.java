@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.ClusterId;
@@ -144,7 +144,7 @@ class ChoiceTableTest {
     }
 
     /** Only damage that nobody has seen yet can keep the advised command from giving its data. */
-    private void assertAdviceGives(Candidate offered, Advised advice, GroupCase group) {
+    private void assertAdviceGives(RestoreCandidate offered, Advised advice, GroupCase group) {
         if (advice.on().isEmpty() && followed.add(List.of(advice, group))) {
             String result = run(advice.call(), false, group);
             boolean hasMoreDamage = backup == BackupCase.BOTH_ARE_DAMAGED
@@ -160,35 +160,35 @@ class ChoiceTableTest {
         }
     }
 
-    private String run(RestoreCall call, boolean asks, GroupCase group) {
+    private String run(RestoreCommandLine call, boolean asks, GroupCase group) {
         Path data = directory.resolve(group.name());
         RestorePorts ports = group.ports(data, store);
-        Restore.Target target = new Restore.Target(
+        RestoreExecutor.Target target = new RestoreExecutor.Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(Policy.Role.MEMBER, false),
                 false);
-        Restore.Request request =
-                new Restore.Request(call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
+        RestoreExecutor.Request request =
+                new RestoreExecutor.Request(call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
         try {
             if (call.exportTo().isPresent()) {
                 try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
                     return "revision "
-                            + new Export(ports, TOOL, target, request, scratch.path())
+                            + new SnapshotExporter(ports, TOOL, target, request, scratch.path())
                                     .make()
                                     .revision();
                 }
             }
-            try (Restore restore = new Restore(ports, TOOL, target, request)) {
+            try (RestoreExecutor restore = new RestoreExecutor(ports, TOOL, target, request)) {
                 RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
                 return plan.data().name() + "@" + plan.data().version().revision()
-                        + plan.choice()
+                        + plan.selection()
                                 .limit(plan.data())
                                 .map(it -> ", limit " + it)
                                 .orElse("");
             }
         } catch (CommandFailed e) {
-            if (e instanceof RefusedChoice refused && refused.offered().isPresent()) {
+            if (e instanceof RestoreRefusedException refused && refused.offered().isPresent()) {
                 assertAdviceGives(
                         refused.offered().get(), Advised.lastIn(e.problem()).orElseThrow(), group);
             }
@@ -198,7 +198,7 @@ class ChoiceTableTest {
         }
     }
 
-    private static String adviceOf(CommandFailed refusal, RestoreCall refused) {
+    private static String adviceOf(CommandFailed refusal, RestoreCommandLine refused) {
         List<Advised> advice = Advised.allIn(refusal.problem());
         advice.forEach(
                 it -> assertEquals(refused.exportTo(), it.call().exportTo(), "an export never advises a restore"));
@@ -211,7 +211,7 @@ class ChoiceTableTest {
                 .collect(Collectors.joining());
     }
 
-    private RestoreCall parse(String command) {
+    private RestoreCommandLine parse(String command) {
         if (command.startsWith("export ")) {
             return parse(command.replace("export ", "")).exportingTo("NEW");
         }
@@ -221,23 +221,23 @@ class ChoiceTableTest {
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(words.get(0));
-        return RestoreCall.of(source)
+        return RestoreCommandLine.of(source)
                 .at(momentIn(words))
                 .replacing(words.contains("--replace"))
                 .acceptingLoss(words.contains("--accept-data-loss"));
     }
 
-    private static Moment momentIn(List<String> words) {
+    private static PointInTime momentIn(List<String> words) {
         if (words.contains("--at")) {
-            return Moment.at(Instant.parse(words.get(2)));
+            return PointInTime.at(Instant.parse(words.get(2)));
         }
         if (!words.contains("--revision")) {
-            return Moment.LATEST;
+            return PointInTime.LATEST;
         }
         String[] parts = words.get(2).split("@", -1);
         long revision = Long.parseLong(parts[0]);
         return parts.length == 1
-                ? Moment.atRevision(revision)
-                : Moment.atRevision(revision, ClusterId.parseHex(parts[1]));
+                ? PointInTime.atRevision(revision)
+                : PointInTime.atRevision(revision, ClusterId.parseHex(parts[1]));
     }
 }

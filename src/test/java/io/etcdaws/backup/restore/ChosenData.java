@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -19,15 +19,15 @@ import java.util.TreeMap;
 
 /** What a restore from a directory's URL chooses with {@code --yes}. The keys are read without etcd, so a test can afford thousands of choices. */
 public record ChosenData(DataStateVersion version, Map<String, String> keys, List<String> warnings) {
-    public static ChosenData of(RestoreCall command, Path scratch) throws CommandFailed, IOException {
-        try (Workspace workspace = new Workspace(scratch)) {
-            Chooser chooser = new Search(
+    public static ChosenData of(RestoreCommandLine command, Path scratch) throws CommandFailed, IOException {
+        try (RestoreWorkspace workspace = new RestoreWorkspace(scratch)) {
+            RestoreSourceLoader loader = new RestoreSourceResolver(
                             new FakePorts(scratch).ports(),
                             workspace,
-                            Restore.Request.unattended(command, Duration.ZERO))
+                            RestoreExecutor.Request.unattended(command, Duration.ZERO))
                     .withoutGroup();
-            Source source = chooser.choose();
-            List<String> warnings = chooser.lines(source.candidate().version().revision());
+            RestoreSource source = loader.choose();
+            List<String> warnings = loader.lines(source.candidate().version().revision());
             Map<String, String> keys;
             try (InputStream data = source.opener().open()) {
                 keys = keysIn(SnapshotFile.unpack("snapshot", data, workspace.file("database"), Long.MAX_VALUE)

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.membership.compare.Comparer;
 import io.etcdaws.model.etcd.Endpoint;
@@ -28,7 +28,7 @@ public final class DrillStandIns {
         return FailingNode.TOOL;
     }
 
-    public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) {
+    public static ChangeReplayer withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) {
         return FailingNode.replayWith(tool);
     }
 

@@ -3,9 +3,9 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.recovery.RestoreAccess;
-import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.recovery.RestorePortsProvider;
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Node a of a cluster whose other instances are terminated, but for those that have a revision here. It announces its {@link OutsideCalls}. */
-final class FailingNode extends NodeWithKeys implements RestoreAccess {
+final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     /** As after a kill for lack of memory. */
     static final EtcdTool TOOL = new EtcdTool(Path.of("etcdutl"), command -> {
         String call = String.join(" ", command.subList(0, 4));
@@ -103,14 +103,14 @@ final class FailingNode extends NodeWithKeys implements RestoreAccess {
         };
     }
 
-    void restore(RestoreCall call) throws CommandFailed, IOException {
-        try (Restore restore =
-                new Restore(ports(), TOOL, target(), Restore.Request.unattended(call, Duration.ofSeconds(30)))) {
+    void restore(RestoreCommandLine call) throws CommandFailed, IOException {
+        try (RestoreExecutor restore =
+                new RestoreExecutor(ports(), TOOL, target(), RestoreExecutor.Request.unattended(call, Duration.ofSeconds(30)))) {
             restore.apply(restore.plan());
         }
     }
 
-    void restore(RestoreCall call, OutsideCalls calls) throws Exception {
+    void restore(RestoreCommandLine call, OutsideCalls calls) throws Exception {
         calls.during(directory, () -> {
             restore(call);
             return this;
@@ -208,12 +208,12 @@ final class FailingNode extends NodeWithKeys implements RestoreAccess {
     }
 
     @Override
-    public Replay replay(EtcdTool tool) {
+    public ChangeReplayer replay(EtcdTool tool) {
         return replayWith(tool);
     }
 
-    static Replay replayWith(EtcdTool tool) {
-        return new Replay(tool, (directory, lastEntry, expected, hash) -> {
+    static ChangeReplayer replayWith(EtcdTool tool) {
+        return new ChangeReplayer(tool, (directory, lastEntry, expected, hash) -> {
             OutsideCalls.make("etcd replay");
             return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
         });
@@ -236,8 +236,8 @@ final class FailingNode extends NodeWithKeys implements RestoreAccess {
     }
 
     @Override
-    public Restore.Target target() {
-        return new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
+    public RestoreExecutor.Target target() {
+        return new RestoreExecutor.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
     }
 
     @Override

@@ -6,10 +6,10 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.recovery.RecoveryJob;
-import io.etcdaws.backup.rules.recovery.Countdown;
-import io.etcdaws.backup.rules.recovery.Terminations;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
+import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
+import io.etcdaws.backup.rules.recovery.TerminatedInstances;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -249,7 +249,7 @@ final class FailingRun implements AutoCloseable {
 
     private boolean run(Command command, FailingNode node) throws Exception {
         switch (command) {
-            case RESTORE -> node.restore(RestoreCall.of(RestoreCall.LATEST));
+            case RESTORE -> node.restore(RestoreCommandLine.of(RestoreCommandLine.LATEST));
             case VERIFY -> verify(node);
             case RECOVER -> {
                 return recover(node);
@@ -275,16 +275,16 @@ final class FailingRun implements AutoCloseable {
         BackupJobDependencies parts = JobBench.answering(
                 BackupJobDependencies.class,
                 Map.of("settings", () -> SETTINGS, "clock", () -> clock, "wallClock", () -> NOW, "store", () -> store));
-        RecoveryJob job = new RecoveryJob(parts, () -> node, (seen, intervention, outcome) -> {}, () -> {});
+        AutomaticRecoveryJob job = new AutomaticRecoveryJob(parts, () -> node, (seen, intervention, outcome) -> {}, () -> {});
         Instant end = NOW.minusSeconds(30);
-        RecoveryJob.State due = new RecoveryJob.State(
-                Terminations.NONE,
+        AutomaticRecoveryJob.State due = new AutomaticRecoveryJob.State(
+                TerminatedInstances.NONE,
                 Map.of(),
-                Optional.of(new Countdown(end, end)),
+                Optional.of(new RecoveryCountdown(end, end)),
                 Optional.of(end),
                 end,
                 Optional.empty());
-        RecoveryJob.State after = job.due(due, new Occasion(node.observe(), true, NOW, NOW, Map.of()))
+        AutomaticRecoveryJob.State after = job.due(due, new Occasion(node.observe(), true, NOW, NOW, Map.of()))
                 .orElseThrow()
                 .action()
                 .call()

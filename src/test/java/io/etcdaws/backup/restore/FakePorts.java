@@ -4,9 +4,9 @@ import static io.etcdaws.Samples.SELF;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
-import io.etcdaws.backup.rules.restore.Boot;
+import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -223,12 +223,12 @@ class FakePorts
     }
 
     @Override
-    public Replay replay(EtcdTool tool) throws IOException {
+    public ChangeReplayer replay(EtcdTool tool) throws IOException {
         long hash = hashAfterReplay.orElseThrow(() -> new IOException("this fake has no etcd"));
-        return new Replay(
+        return new ChangeReplayer(
                 tool,
                 (directory, lastEntry, expected, recorded) ->
-                        new Replay.Applied(expected, Optional.of(new KeysHash(expected, -1, hash))));
+                        new ChangeReplayer.Applied(expected, Optional.of(new KeysHash(expected, -1, hash))));
     }
 
     @Override
@@ -325,8 +325,8 @@ class FakePorts
     }
 
     @Override
-    public Optional<Boot> boot() {
-        return Optional.of(new Boot("first", bootedAt));
+    public Optional<MachineBoot> boot() {
+        return Optional.of(new MachineBoot("first", bootedAt));
     }
 
     void stepClock(Duration step) {

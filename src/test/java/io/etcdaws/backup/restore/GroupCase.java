@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -147,8 +147,8 @@ enum GroupCase {
             }
 
             @Override
-            public Replay replay(EtcdTool tool) {
-                return new Replay(
+            public ChangeReplayer replay(EtcdTool tool) {
+                return new ChangeReplayer(
                         tool,
                         (directory, lastEntry, expected, hash) ->
                                 ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision)));

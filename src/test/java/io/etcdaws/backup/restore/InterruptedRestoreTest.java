@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.WantedData;
@@ -66,9 +66,9 @@ class InterruptedRestoreTest extends RestoreFixture {
                 .orElseThrow();
         acceptsLoss = false;
 
-        until = Moment.atRevision(wanted.number() - 1, wanted.cluster());
+        until = PointInTime.atRevision(wanted.number() - 1, wanted.cluster());
         assertThrows(CommandFailed.class, () -> restore("latest", false));
-        until = Moment.atRevision(wanted.number(), wanted.cluster());
+        until = PointInTime.atRevision(wanted.number(), wanted.cluster());
         restore("latest", false);
 
         assertEquals("restored", inPlace());
@@ -81,12 +81,12 @@ class InterruptedRestoreTest extends RestoreFixture {
         SnapshotId mistake = store("etcd", "c1/2026-01-01T000200Z", 9);
         replace = true;
         typedTimes = " --at 65 seconds ago";
-        until = Moment.at(meant);
+        until = PointInTime.at(meant);
         assertThrows(Throwable.class, () -> restore("latest", false));
         assertTrue(fake.tag.startsWith("replacing "), fake.tag);
         fake.killedAfterTagging = false;
         fake.losesAnswerOfTag = false;
-        until = Moment.at(mistake.at().plusSeconds(60));
+        until = PointInTime.at(mistake.at().plusSeconds(60));
         return meant;
     }
 
@@ -109,9 +109,9 @@ class InterruptedRestoreTest extends RestoreFixture {
         Instant meant = interruptARestoreOfARelativeTime();
         fake.tag = "c1";
 
-        RestoreCall advice = Advised.by(assertThrows(CommandFailed.class, () -> restore("latest", false)));
+        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailed.class, () -> restore("latest", false)));
 
-        assertEquals(Moment.at(meant), advice.until());
+        assertEquals(PointInTime.at(meant), advice.until());
     }
 
     @Test

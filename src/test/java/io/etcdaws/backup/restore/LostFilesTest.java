@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.etcdaws.backup.restore.AgedBucket.Fault;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.BackupLoss;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.LostBackupFiles;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** All nodes are lost, and files of a bucket with versions were deleted. */
 class LostFilesTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
     private static final Duration TWO_WEEKS = Duration.ofDays(14);
     private static final Instant AFTERWARDS = END.plusSeconds(300);
 
@@ -103,7 +103,7 @@ class LostFilesTest {
     }
 
     /** Restores on a new node with {@code --yes}, and returns the revision whose keys it serves. */
-    private long restore(AgedBucket bucket, RestoreCall call) throws Exception {
+    private long restore(AgedBucket bucket, RestoreCommandLine call) throws Exception {
         SnapshotStore present = storeOf(bucket);
         NodeWithKeys node = new NodeWithKeys(
                 Files.createTempDirectory(directory, "node"),
@@ -118,7 +118,7 @@ class LostFilesTest {
         });
     }
 
-    private CommandFailed refusal(AgedBucket bucket, RestoreCall call) {
+    private CommandFailed refusal(AgedBucket bucket, RestoreCommandLine call) {
         return assertThrows(CommandFailed.class, () -> restore(bucket, call));
     }
 
@@ -170,15 +170,15 @@ class LostFilesTest {
         assertEquals(Optional.of(AFTERWARDS), asOf, said);
         assertEquals(
                 bucket.revisionAt(yesterday),
-                restore(bucket, LATEST.at(Moment.at(yesterday.plusSeconds(2))).readingAsOf(asOf)));
+                restore(bucket, LATEST.at(PointInTime.at(yesterday.plusSeconds(2))).readingAsOf(asOf)));
     }
 
-    private BackupLoss lossIn(AgedBucket bucket) {
-        CheckResult<BackupLoss> result = search(bucket);
-        return result instanceof CheckResult.Failed<BackupLoss> lost ? lost.finding() : fail(result.toString());
+    private LostBackupFiles lossIn(AgedBucket bucket) {
+        CheckResult<LostBackupFiles> result = search(bucket);
+        return result instanceof CheckResult.Failed<LostBackupFiles> lost ? lost.finding() : fail(result.toString());
     }
 
-    private CheckResult<BackupLoss> search(AgedBucket bucket) {
+    private CheckResult<LostBackupFiles> search(AgedBucket bucket) {
         SnapshotStore store = storeOf(bucket);
         return new LostFileSearch(any -> store, Optional.empty(), Optional.of(SnapshotRepository.of(store, "etcd")))
                 .runPatiently(line -> said += line)
@@ -225,9 +225,9 @@ class LostFilesTest {
         for (int age : List.of(days, 365)) {
             AgedBucket bucket = bucket(Duration.ofDays(age), 5, Duration.ofMinutes(minutesPerSnapshot), 10);
             bucket.deleteLastChanges(deleted, AFTERWARDS);
-            CheckResult<BackupLoss> result = search(bucket);
+            CheckResult<LostBackupFiles> result = search(bucket);
 
-            assertEquals(deleted > 0, BackupLoss.foundBy(result).isPresent(), result::toString);
+            assertEquals(deleted > 0, LostBackupFiles.foundBy(result).isPresent(), result::toString);
             assertEquals(requests, bucket.requestsForVersions.get(), age + " days");
         }
     }
@@ -271,7 +271,7 @@ class LostFilesTest {
         bucket.moveSnapshotAway(first);
         bucket.deleteLastChanges(1, AFTERWARDS);
 
-        BackupLoss loss = lossIn(bucket);
+        LostBackupFiles loss = lossIn(bucket);
 
         assertEquals(first, loss.since());
         assertEquals(AFTERWARDS, loss.asOfFor(LATEST, true));
@@ -283,7 +283,7 @@ class LostFilesTest {
         AgedBucket bucket = bucket(TWO_WEEKS, 1, Duration.ofDays(1), 21_000);
         bucket.deleteLastChanges(120, AFTERWARDS);
 
-        BackupLoss loss = lossIn(bucket);
+        LostBackupFiles loss = lossIn(bucket);
 
         assertEquals(Optional.of(bucket.last), loss.before().reach().map(DataStateVersion::revision));
         assertEquals(Optional.of(bucket.last - 120), loss.left().map(DataStateVersion::revision));
@@ -296,7 +296,7 @@ class LostFilesTest {
         bucket.moveSnapshotAway(END.minusSeconds(25));
         bucket.deleteLastChanges(2, AFTERWARDS);
 
-        BackupLoss loss = lossIn(bucket);
+        LostBackupFiles loss = lossIn(bucket);
 
         assertTrue(loss.isBeyond(loss.left().orElseThrow()));
         assertEquals(AFTERWARDS, loss.asOfFor(LATEST, true));

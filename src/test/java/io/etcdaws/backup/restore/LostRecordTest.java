@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.OldDatabases;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore goes on although its record, or an answer of AWS, does not tell the truth. */
 class LostRecordTest {
-    private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
 
     /** What became of the record. */
     enum Damage {
@@ -44,7 +44,7 @@ class LostRecordTest {
         void apply(Path work) throws Exception {
             Path record = work.resolve("record");
             String text = Files.readString(record);
-            String request = new RecordFile(work)
+            String request = new RestoreRecordFile(work)
                     .read()
                     .flatMap(RestoreRecord::request)
                     .orElseThrow()

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -38,14 +38,14 @@ class LostRestoredClusterTest extends RestoreFixture {
 
         assertEquals(expected, failure.exitCode(), failure::toString);
         assertTrue(String.valueOf(failure.getMessage()).contains("has lost its quorum"), failure::toString);
-        assertEquals(RestoreCall.of(RestoreCall.LATEST), Advised.by(failure));
+        assertEquals(RestoreCommandLine.of(RestoreCommandLine.LATEST), Advised.by(failure));
     }
 
     @Test
     void latestPlansARestoreOfThatClustersData() throws Exception {
         replace = false;
 
-        restore(RestoreCall.LATEST, true);
+        restore(RestoreCommandLine.LATEST, true);
 
         assertTrue(fake.said.contains("Data to restore: " + FakePorts.RESTORED), fake.said);
     }
@@ -55,7 +55,7 @@ class LostRestoredClusterTest extends RestoreFixture {
         replace = false;
         acceptsLoss = false;
 
-        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(RestoreCall.LATEST, true));
+        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(RestoreCommandLine.LATEST, true));
 
         assertTrue(
                 String.valueOf(refused.getMessage()).contains("cannot read the revision of the data on i-0000000b"),
@@ -75,9 +75,9 @@ class LostRestoredClusterTest extends RestoreFixture {
     @Test
     void theCommandThatStatusHasAdvisedEarlierIsRefusedHoweverLate() {
         fake.sleep(Duration.ofHours(1));
-        until = Moment.atRevision(8, ClusterId.parseHex("c1"));
+        until = PointInTime.atRevision(8, ClusterId.parseHex("c1"));
 
-        assertAdvisesLatest(ExitCode.REFUSED, RestoreCall.LATEST);
+        assertAdvisesLatest(ExitCode.REFUSED, RestoreCommandLine.LATEST);
     }
 
     @Test

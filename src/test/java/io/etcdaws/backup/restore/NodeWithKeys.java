@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -60,12 +60,12 @@ class NodeWithKeys extends FakePorts {
         }
     }
 
-    void restore(RestoreCall call, String typedTimes) throws CommandFailed, IOException {
-        try (Restore restore = new Restore(
+    void restore(RestoreCommandLine call, String typedTimes) throws CommandFailed, IOException {
+        try (RestoreExecutor restore = new RestoreExecutor(
                 ports(),
                 new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl),
-                new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false),
-                new Restore.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
+                new RestoreExecutor.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false),
+                new RestoreExecutor.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
             restore.apply(restore.plan());
         }
     }
@@ -113,7 +113,7 @@ class NodeWithKeys extends FakePorts {
     }
 
     @Override
-    public Replay replay(EtcdTool tool) throws IOException {
+    public ChangeReplayer replay(EtcdTool tool) throws IOException {
         return GroupCase.SURVIVOR.ports(directory, Optional.empty()).machine().replay(tool);
     }
 

@@ -36,7 +36,7 @@ import org.objectweb.asm.Opcodes;
 public final class OutsideCalls {
     private static final String SELF = OutsideCalls.class.getName().replace('.', '/');
     private static final URL PROGRAM = Objects.requireNonNull(
-                    Restore.class.getProtectionDomain().getCodeSource())
+                    RestoreExecutor.class.getProtectionDomain().getCodeSource())
             .getLocation();
 
     /** These parts of a file's name differ from run to run. */
@@ -115,7 +115,7 @@ public final class OutsideCalls {
     }
 
     private static boolean isOfProgram(String type) {
-        return String.valueOf(Restore.class.getResource("/" + type.replace('.', '/') + ".class"))
+        return String.valueOf(RestoreExecutor.class.getResource("/" + type.replace('.', '/') + ".class"))
                 .startsWith(PROGRAM.toString());
     }
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.RewritingLoader;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -56,10 +56,10 @@ class PowerFailureTest {
 
         void runOn(NodeWithKeys node, boolean isLater) throws CommandFailed, IOException {
             node.oldClusterServes = revision < 35;
-            RestoreCall call = RestoreCall.of("latest").replacing(node.oldClusterServes);
+            RestoreCommandLine call = RestoreCommandLine.of("latest").replacing(node.oldClusterServes);
             if (this == RELATIVE_TIME) {
                 node.restore(
-                        call.at(Moment.at(BackupCase.timeOf(Samples.CLUSTER, isLater ? 25 : 15))),
+                        call.at(PointInTime.at(BackupCase.timeOf(Samples.CLUSTER, isLater ? 25 : 15))),
                         " --at 45 minutes ago");
             } else {
                 node.restore(call, "");

@@ -13,7 +13,7 @@ public final class Records {
 
     /** As if its data was put in place so much earlier. */
     public static void age(Path dataDirectory, Duration time) throws IOException {
-        RecordFile file = new RecordFile(dataDirectory.resolve("restoring"));
+        RestoreRecordFile file = new RestoreRecordFile(dataDirectory.resolve("restoring"));
         RestoreRecord record = assertDoesNotThrow(file::read).orElseThrow();
         RestoreRecord.Placing placing = (RestoreRecord.Placing) record.stage();
         file.write(record.at(new RestoreRecord.Placing(placing.at().minus(time), placing.boot())));

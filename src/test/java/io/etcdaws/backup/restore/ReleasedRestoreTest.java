@@ -3,11 +3,11 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.stages.RequestedData;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -55,7 +55,7 @@ class ReleasedRestoreTest {
 
         data().store(record);
 
-        assertEquals(Optional.of(record), new RecordFile(directory.resolve("restoring")).read());
+        assertEquals(Optional.of(record), new RestoreRecordFile(directory.resolve("restoring")).read());
         assertEquals(
                 Set.of("data", "record"),
                 Set.of(directory.resolve("restoring").toFile().list()));
@@ -66,9 +66,9 @@ class ReleasedRestoreTest {
     void readsEveryPartOfARecordAndWritesTheSameText(String restore, RestoreRecord expected) throws Exception {
         Path released = notesOf("67242f7f", restore);
 
-        new RecordFile(directory).write(expected);
+        new RestoreRecordFile(directory).write(expected);
 
-        assertEquals(Optional.of(expected), new RecordFile(released).read());
+        assertEquals(Optional.of(expected), new RestoreRecordFile(released).read());
         assertEquals(Files.readString(released.resolve("record")), Files.readString(directory.resolve("record")));
     }
 
@@ -77,7 +77,7 @@ class ReleasedRestoreTest {
         var replacing = new RestoreRecord(
                 ClusterId.parseHex("acb6cb47025edfe5"),
                 Optional.of(1895624027L),
-                Optional.of(new RequestedData("latest", "latest", Optional.empty())),
+                Optional.of(new RestoreRequestIdentity("latest", "latest", Optional.empty())),
                 true,
                 Optional.empty(),
                 Optional.of("member.old-20270102T020428Z"),
@@ -85,18 +85,18 @@ class ReleasedRestoreTest {
         var goingBack = new RestoreRecord(
                 ClusterId.parseHex("9cb04a60683a02ec"),
                 Optional.of(895985255L),
-                Optional.of(new RequestedData(moment, moment, Optional.empty())),
+                Optional.of(new RestoreRequestIdentity(moment, moment, Optional.empty())),
                 true,
                 Optional.of(new RevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
                 Optional.of("member.old-20270102T020518Z"),
                 new RestoreRecord.Placing(
                         Instant.parse("2027-01-02T02:05:19.134956500Z"),
-                        Optional.of(new Boot(
+                        Optional.of(new MachineBoot(
                                 "fbc6d0d5-a364-4699-affb-630d4c2e949f", Instant.ofEpochMilli(1798854662145L)))));
         var cancelling = new RestoreRecord(
                 RESTORED,
                 Optional.of(1234L),
-                Optional.of(new RequestedData(
+                Optional.of(new RestoreRequestIdentity(
                         "/srv/my backup.db", "my backup.db", Optional.of(Instant.parse("2026-12-27T15:52:00Z")))),
                 false,
                 Optional.empty(),
@@ -110,16 +110,16 @@ class ReleasedRestoreTest {
 
     @Test
     void recognizesTheSameRequest() throws Exception {
-        RestoreCall call = RestoreCall.of("latest").at(Moment.at(Instant.parse("2026-12-31T10:07:29Z")));
+        RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
 
         assertTrue(open(notesOf("75dae59c", "going-back")).wentBackFor(call));
     }
 
     @Test
     void recognizesTheSameRequestInARecord() throws Exception {
-        RestoreCall call = RestoreCall.of("latest").at(Moment.at(Instant.parse("2027-01-02T02:03:37Z")));
+        RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2027-01-02T02:03:37Z")));
 
-        assertTrue(new RecordFile(notesOf("67242f7f", "going-back"))
+        assertTrue(new RestoreRecordFile(notesOf("67242f7f", "going-back"))
                 .read()
                 .orElseThrow()
                 .wentBackFor(call));
@@ -147,12 +147,12 @@ class ReleasedRestoreTest {
         }
         Files.createDirectories(
                 directory.resolve(Files.readString(notes.resolve("kept"))).resolve("snap"));
-        return new OldNotes(directory.resolve("restoring"))
+        return new LegacyRestoreRecordReader(directory.resolve("restoring"))
                 .read(Optional.empty(), Optional.of(RESTORED))
                 .orElseThrow();
     }
 
-    private RestoredData data() {
-        return new RestoredData(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
+    private DataDirectorySwap data() {
+        return new DataDirectorySwap(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
     }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -43,7 +43,7 @@ class ReplayedRestoreTest extends RestoreFixture {
     void theWholeReplayIsAdvisedIfItContradictsItsRecordedHash() {
         fake.hashAfterReplay = OptionalLong.of(RECORDED_HASH + 1);
         acceptsLoss = false;
-        until = Moment.atRevision(390);
+        until = PointInTime.atRevision(390);
 
         assertEquals(
                 "etcd-aws snapshot restore latest --revision 390@c1 --accept-data-loss",
@@ -52,20 +52,20 @@ class ReplayedRestoreTest extends RestoreFixture {
 
     @Test
     void theLastRevisionBeforeAnUnrecordedOneIsAdvisedWithItsCluster() {
-        until = Moment.atRevision(400);
+        until = PointInTime.atRevision(400);
 
         assertEquals(
-                Moment.atRevision(390, Samples.CLUSTER), Advised.by(refusal()).until());
+                PointInTime.atRevision(390, Samples.CLUSTER), Advised.by(refusal()).until());
     }
 
     @Test
     void theLastRevisionBeforeSuspectOnesIsAdvisedWithItsCluster() throws IOException {
         changes().markSuspect(new ChangeFileName(390, 390, Samples.T0.plusSeconds(390), 0, false));
         acceptsLoss = false;
-        until = Moment.atRevision(390);
+        until = PointInTime.atRevision(390);
 
         assertEquals(
-                Moment.atRevision(389, Samples.CLUSTER), Advised.by(refusal()).until());
+                PointInTime.atRevision(389, Samples.CLUSTER), Advised.by(refusal()).until());
     }
 
     private ChangeFileDirectory changes() {

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
@@ -150,8 +150,8 @@ class RequestCountsTest {
 
         new FakeClock().run(() -> {
             node.restore(
-                    RestoreCall.of("latest")
-                            .at(Moment.at(moment.plusSeconds(2)))
+                    RestoreCommandLine.of("latest")
+                            .at(PointInTime.at(moment.plusSeconds(2)))
                             .readingAsOf(Optional.of(asOf)),
                     "");
             return node;

@@ -3,10 +3,10 @@ package io.etcdaws.backup.restore;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.restore.Restore.Request;
-import io.etcdaws.backup.restore.Restore.Target;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.restore.RestoreExecutor.Request;
+import io.etcdaws.backup.restore.RestoreExecutor.Target;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -64,7 +64,7 @@ abstract class RestoreFixture {
     Path directory = Path.of("unset");
 
     boolean replace;
-    Moment until = Moment.LATEST;
+    PointInTime until = PointInTime.LATEST;
     String typedTimes = "";
 
     /** No etcd runs on the other node, which may have data. */
@@ -107,12 +107,12 @@ abstract class RestoreFixture {
                 Samples.policy(Role.MEMBER, false),
                 false);
         Request request = new Request(
-                RestoreCall.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
+                RestoreCommandLine.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
                 SnapshotLocations.parseArgument(source),
                 true,
                 TIMEOUT,
                 typedTimes);
-        try (Restore restore = new Restore(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
+        try (RestoreExecutor restore = new RestoreExecutor(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
                 plan.lines().forEach(fake::say);

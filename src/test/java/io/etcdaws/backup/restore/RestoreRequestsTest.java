@@ -8,11 +8,11 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.backup.rules.restore.Finding;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
-import io.etcdaws.backup.rules.restore.Terms;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.S3Store;
@@ -159,12 +159,12 @@ class RestoreRequestsTest {
                 });
     }
 
-    private Choice choose(Moment until) throws Exception {
+    private RestoreSelection choose(PointInTime until) throws Exception {
         FakePorts fake = new FakePorts(directory);
-        RestoredData data =
-                new RestoredData(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
-        RestoreCall call = RestoreCall.of("latest").at(until).acceptingLoss(true);
-        try (Workspace workspace = data.workspace();
+        DataDirectorySwap data =
+                new DataDirectorySwap(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
+        RestoreCommandLine call = RestoreCommandLine.of("latest").at(until).acceptingLoss(true);
+        try (RestoreWorkspace workspace = data.workspace();
                 SnapshotStore s3 = new S3Store(
                         KIT.system(),
                         Defaults.AWS.build(),
@@ -172,26 +172,26 @@ class RestoreRequestsTest {
                         "us-east-1",
                         Optional.of(server.url()))) {
             fake.snapshots = Optional.of(SnapshotRepository.of(withFiles(s3), "etcd"));
-            NodeData nodes =
-                    new NodeData(fake.ports(), new EtcdTool(Path.of("unused")), data, workspace, fake.observe());
-            Chooser chooser = new Search(fake.ports(), workspace, Restore.Request.unattended(call, Duration.ZERO))
-                    .inGroup(nodes, Terms.unattended(call));
-            DataStateVersion chosen = chooser.choose().candidate().version();
+            NodeDataFinder nodes =
+                    new NodeDataFinder(fake.ports(), new EtcdTool(Path.of("unused")), data, workspace, fake.observe());
+            RestoreSourceLoader loader = new RestoreSourceResolver(fake.ports(), workspace, RestoreExecutor.Request.unattended(call, Duration.ZERO))
+                    .inGroup(nodes, RestoreConsent.unattended(call));
+            DataStateVersion chosen = loader.choose().candidate().version();
             assertEquals(
                     until.isLatest(),
-                    chooser.backup()
+                    loader.backup()
                             .orElseThrow()
                             .backup()
                             .lastChangesAfter(chosen)
                             .isEmpty());
-            return chooser.choice();
+            return loader.choice();
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {FILES, BETWEEN_SNAPSHOTS})
     void readsOnlyTheChangesAfterItsSnapshotAndListsAFewPages(long snapshot) throws Exception {
-        Choice chosen = choose(snapshot == FILES ? Moment.LATEST : Moment.atRevision(snapshot + 5));
+        RestoreSelection chosen = choose(snapshot == FILES ? PointInTime.LATEST : PointInTime.atRevision(snapshot + 5));
 
         assertEquals(
                 snapshot + 5, chosen.chosen().orElseThrow().data().version().revision());
@@ -204,7 +204,7 @@ class RestoreRequestsTest {
     @Test
     void provesATimeWithTheFilesNearIt() throws Exception {
         long revision = 5 * BETWEEN_SNAPSHOTS + 5;
-        Choice chosen = choose(Moment.at(START.plusSeconds(revision).plusMillis(500)));
+        RestoreSelection chosen = choose(PointInTime.at(START.plusSeconds(revision).plusMillis(500)));
 
         assertEquals(revision, chosen.chosen().orElseThrow().data().version().revision());
         assertTrue(read.size() <= 5 + 4, read::toString);
@@ -218,9 +218,9 @@ class RestoreRequestsTest {
         try {
             assertEquals(
                     List.of(9L),
-                    choose(Moment.LATEST)
+                    choose(PointInTime.LATEST)
                             .inventory()
-                            .all(Finding.Recorded.class)
+                            .all(InventoryEntry.Recorded.class)
                             .map(it -> it.version().revision())
                             .toList());
         } finally {
@@ -231,9 +231,9 @@ class RestoreRequestsTest {
     @Test
     void aSearchForLaterClustersThatFailsIsReported() throws Exception {
         deniedPrefix = "@changes/etcd/";
-        String why = choose(Moment.LATEST)
+        String why = choose(PointInTime.LATEST)
                 .inventory()
-                .all(Finding.Unexamined.class)
+                .all(InventoryEntry.Unexamined.class)
                 .findFirst()
                 .orElseThrow()
                 .why();

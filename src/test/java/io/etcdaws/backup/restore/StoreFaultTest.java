@@ -3,8 +3,8 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.CommandFailed;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All nodes are lost. The last snapshot has revision 20, and the changes lead to 30. S3 answers some calls with 503. */
 class StoreFaultTest {
-    private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
 
     @TempDir
     Path directory = Path.of("unset");
@@ -60,7 +60,7 @@ class StoreFaultTest {
                 }));
     }
 
-    private void restore(NodeWithKeys node, RestoreCall call) throws Exception {
+    private void restore(NodeWithKeys node, RestoreCommandLine call) throws Exception {
         clock.run(() -> {
             node.restore(call, "");
             return node;
@@ -88,8 +88,8 @@ class StoreFaultTest {
     })
     void theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(String calls, long revision) throws Exception {
         NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofHours(1));
-        RestoreCall call = revision == 30 ? LATEST : LATEST.at(Moment.atRevision(revision));
-        RestoreCall advice = Advised.by(assertThrows(CommandFailed.class, () -> restore(node, call)));
+        RestoreCommandLine call = revision == 30 ? LATEST : LATEST.at(PointInTime.atRevision(revision));
+        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailed.class, () -> restore(node, call)));
         clock.sleep(Duration.ofHours(1));
 
         restore(node, advice);

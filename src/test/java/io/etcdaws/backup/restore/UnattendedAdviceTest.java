@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.stages.Answers;
-import io.etcdaws.backup.rules.stages.Claim;
-import io.etcdaws.backup.rules.stages.Course;
-import io.etcdaws.backup.rules.stages.NextStep;
-import io.etcdaws.backup.rules.stages.RequestedData;
+import io.etcdaws.backup.rules.stages.FencingProgress;
+import io.etcdaws.backup.rules.stages.RestoreClaim;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.rules.stages.RestoreStep;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.Traces;
-import io.etcdaws.backup.rules.recovery.RecoveryNews;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.rules.Restoring;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore that nobody has typed has no command to repeat, and none to add an option to. */
 class UnattendedAdviceTest extends RestoreFixture {
-    private static final RequestedData LATEST = new RequestedData("latest", "latest", Optional.empty());
-    private static final Course COURSE = new Course(RestoreCall.of("latest"), LATEST, Duration.ZERO);
+    private static final RestoreRequestIdentity LATEST = new RestoreRequestIdentity("latest", "latest", Optional.empty());
+    private static final RestoreStateMachine COURSE = new RestoreStateMachine(RestoreCommandLine.of("latest"), LATEST, Duration.ZERO);
     private static final RestoreRecord RECORD = new RestoreRecord(
             new ClusterId(0xc2),
             Optional.empty(),
@@ -48,9 +48,9 @@ class UnattendedAdviceTest extends RestoreFixture {
 
     @Test
     void theRecoveryTriesAgainIfItCannotStopEtcd() {
-        assertEndsWith("stop etcd on this node, then run this command again", RestoredData.NO_PROCESS);
+        assertEndsWith("stop etcd on this node, then run this command again", DataDirectorySwap.NO_PROCESS);
         assertEndsWith(
-                "stop etcd on this node, then let the recovery try again", RecoveryNews.waits(RestoredData.NO_PROCESS));
+                "stop etcd on this node, then let the recovery try again", RecoveryStatusMessages.waits(DataDirectorySwap.NO_PROCESS));
     }
 
     @Test
@@ -60,17 +60,17 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .problem();
 
         assertEndsWith("Then run this command again", failure);
-        assertEndsWith("Then let the recovery try again", RecoveryNews.waits(failure));
+        assertEndsWith("Then let the recovery try again", RecoveryStatusMessages.waits(failure));
     }
 
     @Test
     void theFirstRestoreDoesNotSayThatSetupHasChangedNothing() {
         Problem failure = assertThrows(
-                        CommandFailed.class, () -> GroupWatch.requireUnchanged(Optional.of("it is late")))
+                        CommandFailed.class, () -> RestoreGroupMonitor.requireUnchanged(Optional.of("it is late")))
                 .problem();
 
-        assertEndsWith("it is late. Nothing more was done. Run this command again", FirstRestore.reworded(failure));
-        assertEndsWith("it is late. Nothing was changed. The recovery tries again", RecoveryNews.waits(failure));
+        assertEndsWith("it is late. Nothing more was done. Run this command again", BootstrapRestore.reworded(failure));
+        assertEndsWith("it is late. Nothing was changed. The recovery tries again", RecoveryStatusMessages.waits(failure));
     }
 
     @Test
@@ -79,11 +79,11 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .data("member 1 of c1")
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
-        Problem failure = ((NextStep.Cancel) next(Restoring.Start.Kind.CANCELLED, serving)).why();
+        Problem failure = ((RestoreStep.Cancel) next(Restoring.Start.Kind.CANCELLED, serving)).why();
 
         assertEndsWith("add --replace", failure);
-        assertEndsWith("serves with quorum", RecoveryNews.waits(failure));
-        assertEndsWith("serves with quorum", FirstRestore.reworded(failure));
+        assertEndsWith("serves with quorum", RecoveryStatusMessages.waits(failure));
+        assertEndsWith("serves with quorum", BootstrapRestore.reworded(failure));
     }
 
     @ParameterizedTest
@@ -92,19 +92,19 @@ class UnattendedAdviceTest extends RestoreFixture {
         Observation seen = restoringOn("i-0000000b", recovers);
 
         assertAdvisesStatus(Restoring.whyNotBegin(seen, false).orElseThrow().problem());
-        assertAdvisesStatus(((NextStep.Refuse) next(Restoring.Start.Kind.OVERTAKEN, seen)).why());
+        assertAdvisesStatus(((RestoreStep.Refuse) next(Restoring.Start.Kind.OVERTAKEN, seen)).why());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void nobodyIsToldToRepeatAnInterruptedRecoveryOrFirstRestore(boolean recovers) {
-        Course other = new Course(
-                RestoreCall.of("/file"), new RequestedData("/file", "/file", Optional.empty()), Duration.ZERO);
-        Traces disk = new Traces(
+        RestoreStateMachine other = new RestoreStateMachine(
+                RestoreCommandLine.of("/file"), new RestoreRequestIdentity("/file", "/file", Optional.empty()), Duration.ZERO);
+        RestoreDiskState disk = new RestoreDiskState(
                 Optional.of(RECORD), false, Optional.of(RECORD.cluster()), Optional.empty(), Optional.empty());
 
         assertAdvisesStatus(
-                ((NextStep.Refuse) other.first(disk, restoringOn("i-0000000a", recovers), Duration.ZERO)).why());
+                ((RestoreStep.Refuse) other.first(disk, restoringOn("i-0000000a", recovers), Duration.ZERO)).why());
     }
 
     private static Observation restoringOn(String instance, boolean recovers) {
@@ -118,10 +118,10 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .observation();
     }
 
-    private static NextStep next(Restoring.Start.Kind kind, Observation seen) {
-        Answers answers = Answers.first(new Restoring.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
+    private static RestoreStep next(Restoring.Start.Kind kind, Observation seen) {
+        FencingProgress progress = FencingProgress.first(new Restoring.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
         return COURSE.next(
-                RECORD, new Claim(Optional.empty(), Optional.empty(), RECOVERY), Optional.empty(), answers, seen);
+                RECORD, new RestoreClaim(Optional.empty(), Optional.empty(), RECOVERY), Optional.empty(), progress, seen);
     }
 
     private static void assertAdvisesStatus(Problem problem) {

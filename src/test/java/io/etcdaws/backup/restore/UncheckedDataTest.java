@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The backup leads to revision 30. This node's own data cannot be checked, because etcdutl is killed or the disk fails. */
 class UncheckedDataTest {
-    private static final RestoreCall LATEST = RestoreCall.of("latest");
+    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
 
     @TempDir
     Path directory = Path.of("unset");
@@ -36,7 +36,7 @@ class UncheckedDataTest {
         return node;
     }
 
-    private static void restoreWithoutCheck(FailingNode node, RestoreCall call) throws Exception {
+    private static void restoreWithoutCheck(FailingNode node, RestoreCommandLine call) throws Exception {
         node.restore(call, new OutsideCalls(it -> it.name().startsWith("etcdutl snapshot status")));
     }
 
@@ -115,7 +115,7 @@ class UncheckedDataTest {
 
         CommandFailed refusal = assertThrows(CommandFailed.class, () -> node.restore(LATEST));
         assertTrue(refusal.problem().text().matches(".*revision 35.*its cluster is unknown.*"), refusal::toString);
-        node.restore((RestoreCall) refusal.problem().fix().commands().get(advice));
+        node.restore((RestoreCommandLine) refusal.problem().fix().commands().get(advice));
 
         node.assertServes(revision);
     }
@@ -143,7 +143,7 @@ class UncheckedDataTest {
     void aRestoreOfThePastNamesTheDataThatItReplaces() throws Exception {
         FailingNode node = nodeAt(35);
 
-        restoreWithoutCheck(node, LATEST.at(Moment.atRevision(25, Samples.CLUSTER)));
+        restoreWithoutCheck(node, LATEST.at(PointInTime.atRevision(25, Samples.CLUSTER)));
 
         node.assertServes(25);
         assertTrue(node.said.contains("will be lost: this node's own data (revision 35"), node.said);

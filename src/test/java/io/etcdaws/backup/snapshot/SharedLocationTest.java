@@ -11,8 +11,8 @@ import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Choice;
-import io.etcdaws.backup.rules.restore.Intent;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -265,7 +265,7 @@ class SharedLocationTest {
     }
 
     private static Optional<String> latest(SnapshotRepository snapshots) throws IOException {
-        return Choice.of(Intent.plainLatest(), new BackupInventoryBuilder(new BackupReader(snapshots)).snapshots(Optional.empty()))
+        return RestoreSelection.of(RestoreIntent.plainLatest(), new BackupInventoryBuilder(new BackupReader(snapshots)).snapshots(Optional.empty()))
                 .best()
                 .map(it -> it.name());
     }

@@ -10,11 +10,11 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotSchedule;
-import io.etcdaws.backup.rules.recovery.RecoveryNews;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.health.rules.Checkup.Facts;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.Fix;
@@ -147,16 +147,16 @@ class CheckupTest {
                         .collect(Collectors.toSet()));
 
         open = Optional.of(
-                List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryNews.waits(Problem.of("of a pause")))));
+                List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(Problem.of("of a pause")))));
         assertTrue(fixes(lost).toString().contains("snapshot restore latest"));
     }
 
     @Test
     void doesNotAdviseTheRestoreThatARecoveryWasRefused() {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
-        RestoreCall older = RestoreCall.of(RestoreCall.LATEST).at(Moment.atRevision(91));
+        RestoreCommandLine older = RestoreCommandLine.of(RestoreCommandLine.LATEST).at(PointInTime.atRevision(91));
         Problem refusal = new Problem("a file is damaged", Fix.of("restore older data", older));
-        open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryNews.waits(refusal))));
+        open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(refusal))));
 
         assertEquals(
                 List.of(refusal.fix().toString()),
@@ -338,7 +338,7 @@ class CheckupTest {
     void namesTheSnapshotsOfAnEarlierGroup() {
         DataStateVersion version = new DataStateVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
         orphaned = Optional.of(new OrphanedSnapshots(
-                new Candidate("s500", "s500", Candidate.Kind.SNAPSHOT, version, List.of()), RestoreCall.of("s500")));
+                new RestoreCandidate("s500", "s500", RestoreCandidate.Kind.SNAPSHOT, version, List.of()), RestoreCommandLine.of("s500")));
         assertFails(scene(), "snapshots: restore s500 (revision 500,");
     }
 

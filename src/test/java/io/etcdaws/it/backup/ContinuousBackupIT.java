@@ -10,7 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -329,7 +329,7 @@ class ContinuousBackupIT extends RecordingTest {
 
         long last = awaitSaved(files, etcd.write("key", "after")).last();
         FetchedChanges all = FetchedChanges.from(
-                files, 1, Moment.LATEST, Long.MAX_VALUE, Files.createDirectory(directory.resolve("copies")));
+                files, 1, PointInTime.LATEST, Long.MAX_VALUE, Files.createDirectory(directory.resolve("copies")));
         assertEquals(last, all.revision(), all.stop()::toString);
     }
 

@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.KeyClient;
@@ -148,7 +148,7 @@ class ExactRestoreIT extends RecordingTest {
                             long revision = awaitSaved(cluster.files(), KeyClient.revisionIn(etcd.all()))
                                     .last();
                             FetchedChanges changes = FetchedChanges.from(
-                                    cluster.files(), saved, Moment.atRevision(revision), Long.MAX_VALUE, directory);
+                                    cluster.files(), saved, PointInTime.atRevision(revision), Long.MAX_VALUE, directory);
                             etcd.write("lock", "");
                             return changes;
                         },

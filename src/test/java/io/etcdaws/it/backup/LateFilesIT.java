@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.ChosenData;
-import io.etcdaws.backup.restore.RefusedChoice;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -143,7 +143,7 @@ class LateFilesIT extends RecordingTest {
     }
 
     private void assertChoices(Replication replication, Set<String> files) throws CommandFailed, IOException {
-        RestoreCall plain = RestoreCall.of(copyOf(files).toUri().toString());
+        RestoreCommandLine plain = RestoreCommandLine.of(copyOf(files).toUri().toString());
         long newest = replication.newestWhole(files);
         if (newest == 0) {
             assertSays(
@@ -156,7 +156,7 @@ class LateFilesIT extends RecordingTest {
         try {
             assertGives(newest, plain);
             assertEquals(replication.newestShown(files), newest, "later data is lost without consent");
-        } catch (RefusedChoice refusal) {
+        } catch (RestoreRefusedException refusal) {
             assertFalse(replication.isBeyondDoubt(files), refusal::getMessage);
             assertFalse(accepted.warnings().isEmpty(), "the plan names the loss");
             assertSays(String.valueOf(refusal.getMessage()), "(revision " + newest + ", ");
@@ -165,14 +165,14 @@ class LateFilesIT extends RecordingTest {
         }
     }
 
-    private ChosenData assertGives(long revision, RestoreCall command) throws CommandFailed, IOException {
+    private ChosenData assertGives(long revision, RestoreCommandLine command) throws CommandFailed, IOException {
         ChosenData chosen = choose(command);
         assertEquals(revision, chosen.version().revision(), command::toString);
         assertEquals(writtenAt(revision), chosen.keys(), command::toString);
         return chosen;
     }
 
-    private ChosenData choose(RestoreCall command) throws CommandFailed, IOException {
+    private ChosenData choose(RestoreCommandLine command) throws CommandFailed, IOException {
         return ChosenData.of(command, directory.resolve("scratch"));
     }
 

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ReplayingEtcd;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.ReplayProof;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -105,7 +105,7 @@ class RandomHistoryIT extends WholeProgramTest {
         }
 
         Path etcdutl = Path.of(version.binary(version == Etcd.V3_4 ? "etcdctl" : "etcdutl"));
-        Replay replay = new Replay(new EtcdTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
+        ChangeReplayer replayer = new ChangeReplayer(new EtcdTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
         for (State state : states) {
             List<Snapshot> earlier = snapshots.catalog().readable().stream()
                     .filter(it -> it.revision() < state.revision() - 20)
@@ -116,7 +116,7 @@ class RandomHistoryIT extends WholeProgramTest {
                         state,
                         base,
                         snapshots,
-                        replay,
+                        replayer,
                         "seed " + seed + ", from " + base.revision() + " to " + state.revision());
             }
         }
@@ -176,7 +176,7 @@ class RandomHistoryIT extends WholeProgramTest {
                 new State(revision, KeyClient.keysIn(all), new RecordedKeyHash(revision, hash.compacted(), hash.hash())));
     }
 
-    private void assertRestores(State state, Snapshot base, SnapshotRepository snapshots, Replay replay, String what)
+    private void assertRestores(State state, Snapshot base, SnapshotRepository snapshots, ChangeReplayer replayer, String what)
             throws IOException {
         Path work = Files.createTempDirectory(directory, "replay");
         try (InputStream data = snapshots.open(base)) {
@@ -185,7 +185,7 @@ class RandomHistoryIT extends WholeProgramTest {
         FetchedChanges fetched = FetchedChanges.from(
                 snapshots.changesOf(base.id().cluster()),
                 base.revision(),
-                Moment.atRevision(state.revision()),
+                PointInTime.atRevision(state.revision()),
                 Long.MAX_VALUE,
                 work);
         assertEquals(state.revision(), fetched.revision(), what + ": " + fetched.stop());
@@ -199,9 +199,9 @@ class RandomHistoryIT extends WholeProgramTest {
                 fetched.bytes(),
                 Optional.of(state.hash()),
                 fetched.stop());
-        Replay.Result result = replay.onto(work.resolve("db"), withHash, work.resolve("data"));
+        ChangeReplayer.Result result = replayer.onto(work.resolve("db"), withHash, work.resolve("data"));
 
-        assertEquals(ReplayProof.SAME_KEYS, result.proof(), what);
+        assertEquals(ReplayHashCheck.SAME_KEYS, result.proof(), what);
         Map<String, KeyChange> keys = new TreeMap<>();
         Map<Long, Long> restoredLeases = new HashMap<>();
         try (DatabaseFile database = new DatabaseFile(result.database())) {

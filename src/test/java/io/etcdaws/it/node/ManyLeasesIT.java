@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -48,7 +48,7 @@ class ManyLeasesIT extends RecordingTest {
 
         Map<Long, OptionalLong> recorded = new LinkedHashMap<>();
         FetchedChanges.from(
-                        cluster.files(), 1, Moment.LATEST, Long.MAX_VALUE, Files.createTempDirectory(directory, "copy"))
+                        cluster.files(), 1, PointInTime.LATEST, Long.MAX_VALUE, Files.createTempDirectory(directory, "copy"))
                 .read(1, new ChangeFileListener() {
                     @Override
                     public void lease(long id, OptionalLong seconds) {

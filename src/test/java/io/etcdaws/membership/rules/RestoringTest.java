@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.stages.Course;
-import io.etcdaws.backup.rules.stages.NextStep;
-import io.etcdaws.backup.rules.stages.RequestedData;
-import io.etcdaws.backup.rules.stages.Traces;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.rules.stages.RestoreStep;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.rules.Restoring.Start.Kind;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -247,11 +247,11 @@ class RestoringTest {
     @CsvSource({"member 1 of c2, true", "member 1 of c2 damaged, false"})
     void restoredDataThatWasDamagedInItsPlaceMustBeRestoredAgain(String data, boolean placed) {
         Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
-        Course course = new Course(
-                RestoreCall.of("latest"), new RequestedData("latest", "latest", Optional.empty()), Duration.ZERO);
-        Traces disk = new Traces(Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
+        RestoreStateMachine stateMachine = new RestoreStateMachine(
+                RestoreCommandLine.of("latest"), new RestoreRequestIdentity("latest", "latest", Optional.empty()), Duration.ZERO);
+        RestoreDiskState disk = new RestoreDiskState(Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
 
-        assertEquals(placed, course.first(disk, scene.observation(), Duration.ZERO) instanceof NextStep.Resume);
+        assertEquals(placed, stateMachine.first(disk, scene.observation(), Duration.ZERO) instanceof RestoreStep.Resume);
     }
 
     @Test

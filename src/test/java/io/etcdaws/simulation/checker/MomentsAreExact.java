@@ -1,8 +1,8 @@
 package io.etcdaws.simulation.checker;
 
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -43,7 +43,7 @@ public final class MomentsAreExact extends Invariant {
     /** The program says that its result is this revision. {@code stored} is what the store had by then. */
     public record Answer(
             String command, Question question, ClusterId cluster, long revision, String source, StoredDates stored) {
-        public Answer(String command, Question question, Candidate data, StoredDates stored) {
+        public Answer(String command, Question question, RestoreCandidate data, StoredDates stored) {
             this(
                     command,
                     question,
@@ -72,16 +72,16 @@ public final class MomentsAreExact extends Invariant {
     }
 
     /** A time or a revision since the first write. */
-    public Moment draw(RandomGenerator from) {
+    public PointInTime draw(RandomGenerator from) {
         List<Done> done = history.acknowledged().toList();
         if (done.isEmpty()) {
-            return Moment.LATEST;
+            return PointInTime.LATEST;
         }
         Done write = done.get(from.nextInt(done.size()));
         long since = Duration.between(done.get(0).at(), world.time.instant()).toMillis();
         return from.nextInt(3) == 0
-                ? Moment.atRevision(write.revision())
-                : Moment.at(world.time.instant().minusMillis(from.nextLong(since + 1)));
+                ? PointInTime.atRevision(write.revision())
+                : PointInTime.at(world.time.instant().minusMillis(from.nextLong(since + 1)));
     }
 
     /** See {@code Step.Kind#ASK_JUST_BEFORE_SNAPSHOT}. The question comes with the next round. */
@@ -99,7 +99,7 @@ public final class MomentsAreExact extends Invariant {
     public void observed(Program program, Observation seen) {
         if (wanted.isPresent() && program.isPeriodic()) {
             world.note("checker", "a snapshot has a write from just after " + wanted.get());
-            new DryRun(world, program.machine, seen, Moment.at(wanted.get())).start();
+            new DryRun(world, program.machine, seen, PointInTime.at(wanted.get())).start();
             wanted = Optional.empty();
         }
         if (!world.plan.has(Plan.Option.RECORDING) || world.time.now() < nextQuestion || !program.isPeriodic()) {
@@ -107,9 +107,9 @@ public final class MomentsAreExact extends Invariant {
         }
         // Long schedules mostly wait, so the questions become rarer.
         nextQuestion = world.time.now() + random.nextLong(Math.max(MOST_BETWEEN_QUESTIONS, world.time.now()));
-        Moment moment = draw(random);
-        if (!moment.isLatest() && seen.tag().flatMap(ClusterTag::restore).isEmpty()) {
-            new DryRun(world, program.machine, seen, moment).start();
+        PointInTime point = draw(random);
+        if (!point.isLatest() && seen.tag().flatMap(ClusterTag::restore).isEmpty()) {
+            new DryRun(world, program.machine, seen, point).start();
         }
     }
 
@@ -128,14 +128,14 @@ public final class MomentsAreExact extends Invariant {
         history.restored(data.cluster, keys, world.time.instant());
     }
 
-    public void refused(String command, Moment moment, String why) {
+    public void refused(String command, PointInTime point, String why) {
         world.note(
                 "checker",
                 command
-                        + moment.asOption()
-                        + (isOutside(moment) ? " is outside the backup: " : " refuses: ")
+                        + point.asOption()
+                        + (isOutside(point) ? " is outside the backup: " : " refuses: ")
                         + RealFiles.withoutRandomNames(why));
-        count(command, isOutside(moment) ? MomentCounts.Outcome.OUTSIDE : MomentCounts.Outcome.REFUSED);
+        count(command, isOutside(point) ? MomentCounts.Outcome.OUTSIDE : MomentCounts.Outcome.REFUSED);
     }
 
     public void recordingBegins() {
@@ -143,10 +143,10 @@ public final class MomentsAreExact extends Invariant {
     }
 
     /** Whether the moment is before the group's first recording, or older than the retention. */
-    private boolean isOutside(Moment moment) {
-        Instant time = moment.time()
+    private boolean isOutside(PointInTime point) {
+        Instant time = point.time()
                 .orElseGet(() -> history.acknowledged()
-                        .filter(it -> it.revision() == moment.revision().orElseThrow())
+                        .filter(it -> it.revision() == point.revision().orElseThrow())
                         .map(Done::at)
                         .max(Instant::compareTo)
                         .orElseThrow());
@@ -155,7 +155,7 @@ public final class MomentsAreExact extends Invariant {
     }
 
     public void check(Answer answer, DatabaseImage result) {
-        String gives = answer.command + answer.question.moment().asOption() + " gives revision " + answer.revision
+        String gives = answer.command + answer.question.point().asOption() + " gives revision " + answer.revision
                 + " of cluster " + answer.cluster;
         world.note("checker", gives);
         List<Mistake> mistakes = mistakesOf(answer, result);
@@ -176,9 +176,9 @@ public final class MomentsAreExact extends Invariant {
 
     private List<Mistake> mistakesOf(Answer answer, DatabaseImage result) {
         List<Mistake> found = new ArrayList<>();
-        Moment moment = answer.question.moment();
+        PointInTime point = answer.question.point();
         Map<String, String> values = result.keys().values();
-        history.wrongKeys(answer.cluster, moment.revision().orElse(answer.revision), values)
+        history.wrongKeys(answer.cluster, point.revision().orElse(answer.revision), values)
                 .forEach(key -> found.add(new Mistake(
                         key + " is wrong in " + values,
                         it -> it.values().containsKey(key),
@@ -187,7 +187,7 @@ public final class MomentsAreExact extends Invariant {
                                 .filter(it -> it.values().containsKey(key) && it.revision() <= answer.revision)
                                 .reduce((one, later) -> later)
                                 .stream()))));
-        if (moment.revision().orElse(answer.revision) != answer.revision) {
+        if (point.revision().orElse(answer.revision) != answer.revision) {
             found.add(new Mistake("that is another revision", any -> false, () -> false));
         }
         if (result.wrongValues() != 0 && !answer.question.acceptsSuspect()) {
@@ -196,7 +196,7 @@ public final class MomentsAreExact extends Invariant {
                     any -> false,
                     () -> causes.excuseWrongValues(answer, result.wrongValues())));
         }
-        moment.time().ifPresent(time -> {
+        point.time().ifPresent(time -> {
             history.missing(answer.cluster, answer.revision, time)
                     .filter(write -> !isLastSnapshotBefore(time, answer, write))
                     .ifPresent(write -> found.add(new Mistake(

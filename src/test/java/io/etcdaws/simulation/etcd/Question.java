@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.StoredDates;
 
@@ -11,8 +11,8 @@ import io.etcdaws.simulation.checker.StoredDates;
  * @param stored what the store had then
  * @param acceptsSuspect whether the operator has read that the data is suspect, and asks for it all the same
  */
-public record Question(Moment moment, long at, StoredDates stored, boolean acceptsSuspect) {
-    public Question(Simulation world, Moment moment) {
-        this(moment, world.time.now(), StoredDates.of(world), false);
+public record Question(PointInTime point, long at, StoredDates stored, boolean acceptsSuspect) {
+    public Question(Simulation world, PointInTime point) {
+        this(point, world.time.now(), StoredDates.of(world), false);
     }
 }

@@ -2,10 +2,10 @@ package io.etcdaws.simulation.program;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -42,12 +42,12 @@ public final class DryRun extends SimulatedPorts {
             new KeySelection(Optional.empty(), List.of(KeyPrefix.parse(ClientHistory.PREFIX)), List.of());
 
     private final Observation seen;
-    private final Moment moment;
+    private final PointInTime point;
 
-    public DryRun(Simulation world, SimulatedInstance machine, Observation seen, Moment moment) {
+    public DryRun(Simulation world, SimulatedInstance machine, Observation seen, PointInTime point) {
         super(world, machine);
         this.seen = seen;
-        this.moment = moment;
+        this.point = point;
     }
 
     public void start() {
@@ -65,36 +65,36 @@ public final class DryRun extends SimulatedPorts {
     }
 
     private void askRestore(Path directory) throws IOException {
-        Question question = new Question(world, moment);
-        try (Restore restore = restore(
+        Question question = new Question(world, point);
+        try (RestoreExecutor restore = restore(
                 directory,
                 new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()),
-                request(RestoreCall.LATEST, moment, true, false))) {
+                request(RestoreCommandLine.LATEST, point, true, false))) {
             RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
 
             world.moments.check(
                     new MomentsAreExact.Answer(RESTORE, question, plan.data(), StoredDates.of(world)),
                     MemberFiles.in(plan.directory()).read());
         } catch (CommandFailed e) {
-            world.moments.refused(RESTORE, moment, String.valueOf(e.getMessage()));
+            world.moments.refused(RESTORE, point, String.valueOf(e.getMessage()));
         }
     }
 
     /** The undo writes to a copy of the keys. Every other copy is compacted, so that the past must come from the backup. */
     private void askUndo(Path directory, ClusterState state) throws IOException {
         long present = state.keys().revision();
-        if (moment.revision().orElse(0) > present) {
+        if (point.revision().orElse(0) > present) {
             return;
         }
-        Question question = new Question(world, moment);
+        Question question = new Question(world, point);
         KeysCopy etcd = new KeysCopy(present % 2 == 0 ? state.keys().compact(present) : state.keys());
         Optional<CurrentClusterBackup> backup = snapshots(seen).map(it -> new CurrentClusterBackup(new BackupReader(it), state.cluster()));
         try (UndoScratchSpace scratch = new UndoScratchSpace(directory)) {
-            long revision = moment.time().isPresent()
+            long revision = point.time().isPresent()
                     ? backup.orElseThrow()
                             .revisionAt(
-                                    moment.time().get(), now(), present, RevisionAtTimeFinder.FOR_THE_RECORDER, line -> {})
-                    : moment.revision().orElseThrow();
+                                    point.time().get(), now(), present, RevisionAtTimeFinder.FOR_THE_RECORDER, line -> {})
+                    : point.revision().orElseThrow();
             KeyDifference difference = KeyDifference.find(
                     new KeyDifference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});
             new UndoWriter(etcd, line -> {}).apply(difference);
@@ -103,7 +103,7 @@ public final class DryRun extends SimulatedPorts {
                             UNDO, question, state.cluster(), revision, difference.source(), StoredDates.of(world)),
                     new DatabaseImage(etcd.keys, 0));
         } catch (CommandFailed | EtcdException e) {
-            world.moments.refused(UNDO, moment, String.valueOf(e.getMessage()));
+            world.moments.refused(UNDO, point, String.valueOf(e.getMessage()));
         }
     }
 

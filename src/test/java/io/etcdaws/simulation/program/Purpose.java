@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.simulation.Clients;
 import java.util.HashSet;
 import java.util.Set;
@@ -8,7 +8,7 @@ import java.util.Set;
 /** What an operator means by a restore, over all its commands. It follows from the world, and never from what the program makes of it. */
 public final class Purpose {
     /** The command that the operator runs, or runs next. */
-    Restore.Request request;
+    RestoreExecutor.Request request;
 
     /** Whether the operator wants older data: a moment, an old file, or the last snapshot of a cluster that serves. */
     boolean goesBack;
@@ -27,7 +27,7 @@ public final class Purpose {
     /** The writes that were out of reach when the operator agreed to lose what is out of reach. */
     final Set<Clients.Write> givenUp = new HashSet<>();
 
-    Purpose(Restore.Request request) {
+    Purpose(RestoreExecutor.Request request) {
         this.request = request;
         this.goesBack = !request.call().until().isLatest();
     }

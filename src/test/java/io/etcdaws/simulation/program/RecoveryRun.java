@@ -1,9 +1,9 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.recovery.RestoreAccess;
-import io.etcdaws.backup.restore.Restore;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.recovery.RestorePortsProvider;
+import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Connects one look of the job of automatic recovery to the models. It runs in the process of periodic mode, and ends with it. */
-final class RecoveryRun extends SimulatedPorts implements RestoreAccess {
+final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     private final Program program;
     private @Nullable RestoreDisk disk;
     private boolean closed;
@@ -44,7 +44,7 @@ final class RecoveryRun extends SimulatedPorts implements RestoreAccess {
     }
 
     @Override
-    public Restore.Target target() {
+    public RestoreExecutor.Target target() {
         try {
             disk = new RestoreDisk(world, machine, () -> pass(0), this::places);
         } catch (IOException e) {
@@ -115,7 +115,7 @@ final class RecoveryRun extends SimulatedPorts implements RestoreAccess {
                 && seen.tag().filter(it -> it.cluster().equals(tag.cluster())).isEmpty()) {
             taggedAt = world.time.now();
             // An operator would finish it with this command.
-            machine.unfinished = Optional.of(new Purpose(request(RestoreCall.LATEST, Moment.LATEST, false, false)));
+            machine.unfinished = Optional.of(new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false)));
             world.recoveries.begins(program, tag, observedAt);
         }
     }

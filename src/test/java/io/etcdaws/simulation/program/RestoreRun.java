@@ -1,13 +1,13 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.backup.restore.Advised;
-import io.etcdaws.backup.restore.FirstRestore;
-import io.etcdaws.backup.restore.RefusedChoice;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.restore.BootstrapRestore;
+import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.Candidate;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -64,9 +64,9 @@ public final class RestoreRun extends SimulatedPorts {
 
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
-        Moment until = amount % 4 == 3 ? world.moments.draw(world.random) : Moment.LATEST;
+        PointInTime until = amount % 4 == 3 ? world.moments.draw(world.random) : PointInTime.LATEST;
         RestoreRun run =
-                new RestoreRun(world, machine, new Purpose(request(RestoreCall.LATEST, until, amount % 2 == 1, false)));
+                new RestoreRun(world, machine, new Purpose(request(RestoreCommandLine.LATEST, until, amount % 2 == 1, false)));
         run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
@@ -78,13 +78,13 @@ public final class RestoreRun extends SimulatedPorts {
                         world,
                         machine,
                         machine.unfinished.orElseGet(
-                                () -> new Purpose(request(RestoreCall.LATEST, Moment.LATEST, false, false))))
+                                () -> new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false))))
                 .start();
     }
 
     /** Runs {@code snapshot bootstrap}, as setup does. One run in four is killed at a random step. */
     public static void first(Simulation world, SimulatedInstance machine) {
-        Purpose purpose = new Purpose(Restore.Request.unattended(RestoreCall.of(OldBackup.URL), Duration.ofMinutes(1)));
+        Purpose purpose = new Purpose(RestoreExecutor.Request.unattended(RestoreCommandLine.of(OldBackup.URL), Duration.ofMinutes(1)));
         purpose.isFirst = true;
         RestoreRun run = new RestoreRun(world, machine, purpose);
         run.stepsUntilKill = !world.quiet && world.random.nextInt(4) == 0 ? world.random.nextInt(MOST_STEPS) : -1;
@@ -106,7 +106,7 @@ public final class RestoreRun extends SimulatedPorts {
     /** The operator repeats a failed run while the group has no snapshot, or follows the advice to restore the source by hand. */
     private String runFirst(RestoreDisk files) {
         try {
-            new FirstRestore(ports(), this::tool, target(files.directory, files), purpose.request)
+            new BootstrapRestore(ports(), this::tool, target(files.directory, files), purpose.request)
                     .run()
                     .ifPresent(any -> world.coverage.acted("began with a backup"));
             machine.unfinished = Optional.empty();
@@ -128,14 +128,14 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     private String run(RestoreDisk files) throws IOException {
-        Restore.Request request = purpose.request;
+        RestoreExecutor.Request request = purpose.request;
         world.note(
                 "operator",
                 "restores a snapshot on " + machine + ": "
                         + RealFiles.withoutRandomNames(request.call().source())
                         + request.call().until().asOption() + (request.call().replace() ? " --replace" : "")
-                        + (request.call().acceptsLoss() ? " " + RestoreCall.ACCEPT_LOSS : ""));
-        try (Restore restore = restore(files.directory, files, request)) {
+                        + (request.call().acceptsLoss() ? " " + RestoreCommandLine.ACCEPT_LOSS : ""));
+        try (RestoreExecutor restore = restore(files.directory, files, request)) {
             Question question = new Question(
                     request.call().until(), world.time.now(), StoredDates.of(world), purpose.acceptsSuspect);
             RestorePlan plan = restore.plan();
@@ -163,7 +163,7 @@ public final class RestoreRun extends SimulatedPorts {
             if (advice.isPresent()) {
                 follow(
                         advice.get(),
-                        e instanceof RefusedChoice it
+                        e instanceof RestoreRefusedException it
                                 && it.offered().filter(this::mayBeSuspect).isPresent());
                 return "is refused";
             }
@@ -175,7 +175,7 @@ public final class RestoreRun extends SimulatedPorts {
         hasOldFile = false;
         purpose.goesBack = true;
         purpose.request =
-                request(oldFile().toString(), Moment.LATEST, request.call().replace(), false);
+                request(oldFile().toString(), PointInTime.LATEST, request.call().replace(), false);
         return run(files);
     }
 
@@ -189,9 +189,9 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     private void follow(Advised advised, boolean mayBeSuspect) {
-        RestoreCall advice = advised.call();
+        RestoreCommandLine advice = advised.call();
         lookAround();
-        purpose.request = Restore.Request.unattended(advice, purpose.request.timeout());
+        purpose.request = RestoreExecutor.Request.unattended(advice, purpose.request.timeout());
         if (advice.acceptsLoss()
                 || !purpose.request.call().isLatest()
                 || !advice.until().isLatest()) {
@@ -216,8 +216,8 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     /** The refusal says so of a suspect snapshot, and of one without a description. */
-    private boolean mayBeSuspect(Candidate data) {
-        return data.kind() == Candidate.Kind.SUSPECT
+    private boolean mayBeSuspect(RestoreCandidate data) {
+        return data.kind() == RestoreCandidate.Kind.SUSPECT
                 || (data.isStored()
                         && world.store.files.keySet().stream().noneMatch(it -> it.endsWith(data.baseName() + ".json")));
     }
@@ -238,7 +238,7 @@ public final class RestoreRun extends SimulatedPorts {
         }
         world.moments.placed(data);
         Purpose begun = machine.unfinished.orElse(purpose);
-        RestoreCall call = begun.request.call();
+        RestoreCommandLine call = begun.request.call();
         OptionalLong uncheckedSince = call.replace() && (call.acceptsLoss() || begun.replacesUnread)
                 ? OptionalLong.of(taggedAt)
                 : OptionalLong.empty();

@@ -3,12 +3,12 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.Replay;
-import io.etcdaws.backup.restore.Restore;
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
-import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.rules.restore.Moment;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -74,8 +74,8 @@ abstract class SimulatedPorts
     /** Lets a step take that long. */
     abstract void pass(long millis);
 
-    final Restore restore(Path directory, ReplaceableData data, Restore.Request request) throws IOException {
-        return new Restore(ports(), tool(), target(directory, data), request);
+    final RestoreExecutor restore(Path directory, ReplaceableData data, RestoreExecutor.Request request) throws IOException {
+        return new RestoreExecutor(ports(), tool(), target(directory, data), request);
     }
 
     public final EtcdTool tool() {
@@ -85,14 +85,14 @@ abstract class SimulatedPorts
         });
     }
 
-    static Restore.Target target(Path directory, ReplaceableData data) {
-        return new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
+    static RestoreExecutor.Target target(Path directory, ReplaceableData data) {
+        return new RestoreExecutor.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
     }
 
     /** With {@code --yes}. */
-    static Restore.Request request(String source, Moment until, boolean replace, boolean acceptsLoss) {
-        return Restore.Request.unattended(
-                RestoreCall.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss), Duration.ofMinutes(2));
+    static RestoreExecutor.Request request(String source, PointInTime until, boolean replace, boolean acceptsLoss) {
+        return RestoreExecutor.Request.unattended(
+                RestoreCommandLine.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss), Duration.ofMinutes(2));
     }
 
     @Override
@@ -127,8 +127,8 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Replay replay(EtcdTool tool) {
-        return new Replay(tool, (directory, lastEntry, expected, hash) -> {
+    public ChangeReplayer replay(EtcdTool tool) {
+        return new ChangeReplayer(tool, (directory, lastEntry, expected, hash) -> {
             pass(500);
             return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
         });
@@ -318,8 +318,8 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Optional<Boot> boot() {
+    public Optional<MachineBoot> boot() {
         return Optional.of(
-                new Boot(Long.toString(machine.bootedAt), now().minusMillis(world.time.now() - machine.bootedAt)));
+                new MachineBoot(Long.toString(machine.bootedAt), now().minusMillis(world.time.now() - machine.bootedAt)));
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.replay.Replay;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.platform.files.Bbolt;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -65,7 +65,7 @@ public final class ToolsModel {
     }
 
     /** Applies the transactions and compactions in the log. The numbers are those of etcd's raft_internal.proto and rpc.proto. */
-    public static Replay.Applied applyLog(Path dataDirectory, Optional<Long> hashAt) throws IOException {
+    public static ChangeReplayer.Applied applyLog(Path dataDirectory, Optional<Long> hashAt) throws IOException {
         MemberFiles files = MemberFiles.in(dataDirectory);
         DatabaseImage image = files.read();
         Keys keys = image.keys();
@@ -83,7 +83,7 @@ public final class ToolsModel {
         }
         Keys applied = keys;
         files.write(new DatabaseImage(applied, image.wrongValues()));
-        return new Replay.Applied(applied.revision(), hashAt.map(at -> applied.hash(at, image.wrongValues())));
+        return new ChangeReplayer.Applied(applied.revision(), hashAt.map(at -> applied.hash(at, image.wrongValues())));
     }
 
     private static Map<String, String> valuesOf(ByteString transaction) throws IOException {

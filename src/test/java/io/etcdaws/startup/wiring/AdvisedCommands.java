@@ -4,7 +4,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
-import io.etcdaws.backup.rules.restore.Moment;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
@@ -58,12 +58,12 @@ final class AdvisedCommands {
                             List.of(KeyPrefix.parse("/a/b/")))),
             Long.class,
             List.of(56L),
-            Moment.class,
+            PointInTime.class,
             List.of(
-                    Moment.LATEST,
-                    Moment.at(Instant.parse("2026-01-01T12:00:00.125Z")),
-                    Moment.atRevision(56),
-                    Moment.atRevision(56, new ClusterId(-1))));
+                    PointInTime.LATEST,
+                    PointInTime.at(Instant.parse("2026-01-01T12:00:00.125Z")),
+                    PointInTime.atRevision(56),
+                    PointInTime.atRevision(56, new ClusterId(-1))));
 
     /** By the name of the method that takes the text. */
     private static final Map<String, List<String>> TEXTS = Map.of(

@@ -1,7 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.recovery.RestoreAccess;
+import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.OwnDisk;
@@ -52,7 +52,7 @@ public final class FaultyJobs implements AutoCloseable {
                 faulty(MaintenanceClient.class),
                 new LazySnapshotStore(seen -> faulty(SnapshotStore.class)),
                 faulty(RestoreDrill.class),
-                () -> faulty(RestoreAccess.class),
+                () -> faulty(RestorePortsProvider.class),
                 faulty(OwnDisk.class),
                 faulty(WitnessStore.class),
                 faulty(VerdictStore.class),

@@ -1,7 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.recovery.RestoreAccess;
+import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -54,7 +54,7 @@ public final class JobBench implements Jobs.Reports {
     WitnessStore witnesses = answering(WitnessStore.class, Map.of());
     public EntryStore entries = answering(EntryStore.class, Map.of());
     public RestoreDrill drill = (snapshots, snapshot, seen) -> "it is good";
-    public RestoreAccess restores = answering(RestoreAccess.class, Map.of());
+    public RestorePortsProvider restores = answering(RestorePortsProvider.class, Map.of());
     public Optional<BackupStatus> backups = Optional.empty();
     public Optional<RecordingHealth> recording = Optional.empty();
 

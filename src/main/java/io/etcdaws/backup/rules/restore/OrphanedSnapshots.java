@@ -17,10 +17,10 @@ import java.util.Optional;
  *
  * @param best the data with the highest revision of all earlier clusters, so that an empty cluster in between hides nothing
  */
-public record OrphanedSnapshots(Candidate best, RestoreCall command) {
+public record OrphanedSnapshots(RestoreCandidate best, RestoreCommandLine command) {
     /** The advised restore has {@code --replace}, because the new cluster serves by the time that the command is run. */
-    public static final Terms TERMS =
-            new Terms(RestoreCall.of(RestoreCall.LATEST).replacing(true), false, true);
+    public static final RestoreConsent TERMS =
+            new RestoreConsent(RestoreCommandLine.of(RestoreCommandLine.LATEST).replacing(true), false, true);
 
     /** A cluster counts as new for this long. One that has served for longer than a weekend is assumed to be intended. */
     private static final Duration NEW_FOR = Duration.ofDays(3);
@@ -45,11 +45,11 @@ public record OrphanedSnapshots(Candidate best, RestoreCall command) {
      *
      * @param ends the choice of the last data of each other cluster
      */
-    public static Optional<OrphanedSnapshots> among(List<Choice> ends, Optional<ClusterId> serving) {
+    public static Optional<OrphanedSnapshots> among(List<RestoreSelection> ends, Optional<ClusterId> serving) {
         long began = ends.stream()
                 .limit(1)
-                .flatMap(it -> it.inventory().all(Candidate.class))
-                .filter(it -> it.kind() != Candidate.Kind.SUSPECT
+                .flatMap(it -> it.inventory().all(RestoreCandidate.class))
+                .filter(it -> it.kind() != RestoreCandidate.Kind.SUSPECT
                         && it.version().cluster().equals(serving))
                 .mapToLong(it -> it.version().revision())
                 .min()

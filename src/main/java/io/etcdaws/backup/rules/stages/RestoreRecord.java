@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.stages;
 
-import io.etcdaws.backup.rules.restore.Boot;
-import io.etcdaws.backup.rules.restore.RestoreCall;
+import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RevisionLimit;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.Optional;
 public record RestoreRecord(
         ClusterId cluster,
         Optional<Long> checksum,
-        Optional<RequestedData> request,
+        Optional<RestoreRequestIdentity> request,
         boolean goesBack,
         Optional<RevisionLimit> ownLimit,
         Optional<String> kept,
@@ -33,9 +33,9 @@ public record RestoreRecord(
     public record Claiming() implements Stage {}
 
     /** The restored data is put in place, and etcd starts with it. */
-    public record Placing(Instant at, Optional<Boot> boot) implements Stage {
+    public record Placing(Instant at, Optional<MachineBoot> boot) implements Stage {
         /** Returns the time since this stage began, corrected for steps of the wall clock. */
-        public Duration age(Instant now, Optional<Boot> present) {
+        public Duration age(Instant now, Optional<MachineBoot> present) {
             Duration step =
                     boot.flatMap(then -> present.map(it -> it.stepSince(then))).orElse(Duration.ZERO);
             return Duration.between(at, now).minus(step);
@@ -54,7 +54,7 @@ public record RestoreRecord(
     }
 
     /** Returns whether this restore goes back in time, and asks for the same data as the command. */
-    public boolean wentBackFor(RestoreCall call) {
+    public boolean wentBackFor(RestoreCommandLine call) {
         return goesBack && request.filter(it -> it.exact().equals(call.data())).isPresent();
     }
 }

@@ -44,15 +44,15 @@ public class ChoiceGrowthTest {
 
     /** With the intents of a restore, of the recovery, of {@code status} and of {@code undo}. */
     static long callsFor(int snapshots, String state) {
-        Inventory inventory = LargeBackup.of(snapshots, state);
-        Terms terms = Intent.plainLatest().terms();
+        RestoreInventory inventory = LargeBackup.of(snapshots, state);
+        RestoreConsent consent = RestoreIntent.plainLatest().terms();
         CALLS.set(0);
-        for (Intent intent : List.of(
-                Intent.plainLatest(),
-                new Intent.LastSnapshot(terms),
-                Intent.at(Moment.atRevision(5L * snapshots)),
-                Intent.at(Moment.endOf(Samples.CLUSTER)),
-                new Intent.Named(inventory.all(Candidate.class).findFirst().orElseThrow(), terms))) {
+        for (RestoreIntent intent : List.of(
+                RestoreIntent.plainLatest(),
+                new RestoreIntent.LastSnapshot(consent),
+                RestoreIntent.at(PointInTime.atRevision(5L * snapshots)),
+                RestoreIntent.at(PointInTime.endOf(Samples.CLUSTER)),
+                new RestoreIntent.Named(inventory.all(RestoreCandidate.class).findFirst().orElseThrow(), consent))) {
             LargeBackup.choose(intent, inventory);
         }
         return CALLS.get();

@@ -18,15 +18,15 @@ public final class LargeBackup {
     private LargeBackup() {}
 
     public static void main(String[] arguments) {
-        Inventory inventory = of(Integer.parseInt(arguments[0]), "intact");
+        RestoreInventory inventory = of(Integer.parseInt(arguments[0]), "intact");
         long start = System.nanoTime();
-        choose(Intent.plainLatest(), inventory);
+        choose(RestoreIntent.plainLatest(), inventory);
         System.out.println((System.nanoTime() - start) / 1e9);
     }
 
     /** Every second snapshot has this state. The older half is of an earlier cluster. */
-    static Inventory of(int snapshots, String state) {
-        List<Finding> findings = new ArrayList<>();
+    static RestoreInventory of(int snapshots, String state) {
+        List<InventoryEntry> findings = new ArrayList<>();
         for (int number = snapshots; number > 0; number--) {
             SnapshotId id = new SnapshotId(
                     2 * number > snapshots ? Samples.CLUSTER : new ClusterId(0xc0),
@@ -34,37 +34,37 @@ public final class LargeBackup {
             String its = number % 2 == 0 ? state : "intact";
             findings.add(
                     its.equals("hidden")
-                            ? new Finding.Hidden(
+                            ? new InventoryEntry.Hidden(
                                     id.cluster(), Optional.of(id), "cannot read " + id, true, Optional.empty())
-                            : new Candidate(
+                            : new RestoreCandidate(
                                     id.toString(),
                                     id.toString(),
-                                    its.equals("suspect") ? Candidate.Kind.SUSPECT : Candidate.Kind.SNAPSHOT,
+                                    its.equals("suspect") ? RestoreCandidate.Kind.SUSPECT : RestoreCandidate.Kind.SNAPSHOT,
                                     new DataStateVersion(Optional.of(id.cluster()), 10L * number, id.at()),
                                     List.of()));
             if (its.equals("missing")) {
                 findings.add(
-                        new Finding.Flaw(id.toString(), Finding.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
+                        new InventoryEntry.Flaw(id.toString(), InventoryEntry.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
             }
         }
         Group group =
                 new Group("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
-        return new Inventory(
+        return new RestoreInventory(
                 Optional.of("s3://backup"),
                 Optional.of(Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())),
                 findings);
     }
 
     /** Asks all that a plan or a refusal needs. */
-    static List<?> choose(Intent intent, Inventory inventory) {
-        List<Finding.Continuation> changes = new DataRanking(intent, inventory)
+    static List<?> choose(RestoreIntent intent, RestoreInventory inventory) {
+        List<InventoryEntry.Continuation> changes = new RestoreCandidateRanking(intent, inventory)
                 .toContinue().stream()
-                        .map(it -> new Finding.Continuation(
+                        .map(it -> new InventoryEntry.Continuation(
                                 it, it.version().revision() + 5, Optional.empty(), Optional.empty(), false, List.of()))
                         .toList();
-        Choice choice = Choice.of(intent, inventory.with(changes));
+        RestoreSelection selection = RestoreSelection.of(intent, inventory.with(changes));
         return List.of(
-                choice.refusal(),
-                choice.best().map(it -> List.of(choice.lines(it), choice.commandFor(it), choice.limit(it))));
+                selection.refusal(),
+                selection.best().map(it -> List.of(selection.lines(it), selection.commandFor(it), selection.limit(it))));
     }
 }

@@ -1,11 +1,11 @@
 package io.etcdaws.membership.rules.worlds;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.recovery.LastSigns;
-import io.etcdaws.backup.rules.recovery.Recovering;
-import io.etcdaws.backup.rules.recovery.Seat;
+import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.rules.recovery.Terminations;
+import io.etcdaws.backup.rules.recovery.TerminatedInstances;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -58,14 +58,14 @@ record RecoveryInWorld(World world, List<Member> members) {
     }
 
     private boolean proceedsSeeing(Observation seen) {
-        LastSigns life = new LastSigns(
+        LastSignsOfLife life = new LastSignsOfLife(
                 List.of(new SignOfLife(seen.now(), Samples.CLUSTER, 1)),
-                members.stream().map(it -> Seat.of(it, seen)).toList());
+                members.stream().map(it -> MemberPlacement.of(it, seen)).toList());
         List<Instance> answer = seen.sightings().values().stream()
                 .flatMap(it -> it.instance().stream()
                         .map(id -> new Instance(id, Optional.empty(), it.state(), Optional.empty(), Set.of(), "a")))
                 .toList();
-        return new Recovering(seen, life, Terminations.NONE, Agreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
+        return new AutomaticRecoveryRules(seen, life, TerminatedInstances.NONE, Agreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
                 .told(answer, seen.now(), true)
                 .objection()
                 .isEmpty();

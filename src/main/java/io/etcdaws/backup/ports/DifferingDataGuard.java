@@ -1,0 +1,36 @@
+package io.etcdaws.backup.ports;
+
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.util.Optional;
+
+/** Keeps the data of a member that differs from the others out of the backup. */
+public final class DifferingDataGuard {
+    private DifferingDataGuard() {}
+
+    /** Returns whether this node's member agrees with a majority, and fails if it differs. */
+    public static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailed, CredentialsException {
+        Optional<ClusterView> view =
+                SeenCluster.toBackUp(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
+        Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownMember(seen, it));
+        if (own.isEmpty()) {
+            return false;
+        }
+        Comparison comparison = cluster.comparer().untilMajority(seen, view.orElseThrow());
+        if (comparison.differing().contains(own.get())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    comparison.condition().orElseThrow().message()
+                            + ", so it is no backup. Run this on another node. To keep this data, name a file");
+        }
+        return comparison.majority().contains(own.get());
+    }
+}

@@ -1,0 +1,139 @@
+package io.etcdaws.backup.ports;
+
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Queries the real members of etcd for a restore. */
+record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements RestorePorts.Peers {
+    private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
+    private static final Logger log = LoggerFactory.getLogger(EtcdRestorePeers.class);
+    private static final Duration PROBE = Duration.ofSeconds(2);
+
+    @Override
+    public boolean logsIn() {
+        return client.logsIn();
+    }
+
+    /** Probes all addresses at the same time, because most may be gone. */
+    @Override
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
+        addresses.forEach(address -> asked.put(address, client.probe(cluster.endpoint(address), PROBE)));
+        return addresses.stream()
+                .collect(Collectors.toMap(
+                        Function.identity(), it -> EtcdException.await(Objects.requireNonNull(asked.get(it)))));
+    }
+
+    @Override
+    public OptionalLong revision(Address address) {
+        try {
+            return EtcdException.await(client.revision(cluster.endpoint(address)));
+        } catch (EtcdException e) {
+            log.debug("{} does not report its revision", address, e);
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public OptionalLong usersVersion(Address member) {
+        try {
+            return OptionalLong.of(client.changesOf(cluster.endpoint(member)).usersVersion(OptionalLong.empty()));
+        } catch (EtcdException e) {
+            log.debug("{} does not report the version of its users", member, e);
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
+    public Optional<ChangeSource.Confirmed> confirmed(Observation seen) {
+        try {
+            return seen.clusters()
+                    .serving()
+                    .flatMap(seen::healthyVoter)
+                    .map(voter -> client.changesOf(cluster.endpoint(voter)).confirmed());
+        } catch (EtcdException e) {
+            log.debug("the cluster does not confirm its revision", e);
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public MemberSnapshot snapshotOf(Address member) {
+        return EtcdException.await(client.snapshot(cluster.endpoint(member)));
+    }
+
+    @Override
+    public SnapshotConfirmer confirmer(Observation seen) {
+        return SnapshotConfirmer.asking(new Comparer(client, cluster::endpoint), seen);
+    }
+
+    @Override
+    public Optional<Quota> quota() {
+        return configuredQuota().or(() -> cluster.lastSeen().flatMap(this::reportedQuota));
+    }
+
+    private static Optional<Quota> configuredQuota() {
+        try {
+            return EnvironmentFile.read(SETTINGS_OF_ETCD).assignments().stream()
+                    .filter(it -> it.name().equals(Quota.VARIABLE))
+                    .map(it -> Quota.parse(it.value()))
+                    .reduce((earlier, last) -> last);
+        } catch (ConfigurationException e) {
+            log.debug("the settings of etcd do not show its quota: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the smallest quota that a serving member reports, because the member with that quota stops all writes. */
+    private Optional<Quota> reportedQuota(Observation seen) {
+        return seen.peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof PeerState.Serving)
+                .flatMapToLong(peer -> EtcdException.await(client.quota(cluster.endpoint(peer.getKey()))).stream())
+                .boxed()
+                .min(Long::compare)
+                .map(Quota::new);
+    }
+
+    @Override
+    public void endOldAlarms(Observation seen) {
+        try {
+            MemberId own = seen.identity().orElseThrow().member();
+            EtcdException.await(
+                    client.endAlarmsOfOthers(cluster.endpoint(seen.self().address()), own));
+        } catch (EtcdException e) {
+            log.warn(
+                    "{}",
+                    new Problem(
+                            "cannot clear the alarms that came with the snapshot: " + e.getMessage(),
+                            Fix.of("clear them by hand", ToolCommand.DISARM_ALARMS)));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.etcdaws.backup.ports;
+
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Gives a restore the lock and the installed etcd of this machine. */
+record LocalRestoreMachine(StartLock lock, HttpEtcdClient client) implements RestorePorts.Machine {
+    @Override
+    public boolean tryLock() throws IOException {
+        return lock.tryTake();
+    }
+
+    @Override
+    public void unlock() {
+        lock.release();
+    }
+
+    @Override
+    public void requireMemory(long size) throws IOException, RestoreDrill.Skipped {
+        ScratchEtcd.requireMemory(size);
+    }
+
+    @Override
+    public Optional<String> serveInScratch(Path dataDirectory) throws IOException, RestoreDrill.Skipped {
+        return new ScratchEtcd(client).serve(dataDirectory);
+    }
+
+    @Override
+    public ChangeReplayer replay(EtcdTool tool) throws IOException {
+        try {
+            return ChangeReplayer.withInstalledEtcd(tool, client);
+        } catch (RestoreDrill.Skipped e) {
+            throw new IOException("cannot replay the recorded changes, because " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Optional<MachineBoot> boot() {
+        try {
+            long uptime =
+                    Long.parseLong(Files.readString(Path.of("/proc/uptime")).split("\\.", 2)[0]);
+            String id = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
+                    .get(0);
+            return Optional.of(new MachineBoot(id, now().minusSeconds(uptime)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

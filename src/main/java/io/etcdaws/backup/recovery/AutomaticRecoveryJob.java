@@ -1,0 +1,257 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.jobs.BackupJobDependencies;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
+import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
+import io.etcdaws.backup.rules.recovery.TerminatedInstances;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Restores a lost cluster if {@code recovery.automatic} is on, and says when, or why not. {@link AutomaticRecoveryRules} decides. */
+public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.State> {
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    private static final Duration DEADLINE = Duration.ofHours(4);
+
+    /** The pause after an attempt grows with this multiple of its duration, because a refused restore may have read much of the backup. */
+    private static final int PAUSE_PER_EFFORT = 5;
+
+    /**
+     * Holds the state of the job. Its times are on the monotonic clock.
+     *
+     * @param stopped the instances that the rounds have seen stopped. The job's own check needs the store, which may fail for as long as a stop lasts
+     * @param countdown the operator's time to prevent the restore, or empty until a restore has been announced
+     * @param begins when this node's announced restore begins; empty while it waits
+     * @param news when the restore begins, or why it waits
+     */
+    public record State(
+            TerminatedInstances ended,
+            Map<InstanceId, Instance> stopped,
+            Optional<RecoveryCountdown> countdown,
+            Optional<Instant> begins,
+            Instant nextLook,
+            Optional<Problem> news) {
+        State(
+                TerminatedInstances ended,
+                Optional<RecoveryCountdown> countdown,
+                Optional<Instant> begins,
+                Instant nextLook,
+                Optional<Problem> news) {
+            this(ended, Map.of(), countdown, begins, nextLook, news);
+        }
+
+        State withStopped(Map<InstanceId, Instance> instances) {
+            return new State(ended, instances, countdown, begins, nextLook, news);
+        }
+    }
+
+    private final BackupJobDependencies parts;
+    private final Supplier<RestorePortsProvider> restores;
+    private final Interventions audit;
+    private final Runnable roundWanted;
+
+    public AutomaticRecoveryJob(BackupJobDependencies parts, Supplier<RestorePortsProvider> restores, Interventions audit, Runnable roundWanted) {
+        this.parts = parts;
+        this.restores = restores;
+        this.audit = audit;
+        this.roundWanted = roundWanted;
+    }
+
+    @Override
+    public State initial() {
+        return new State(TerminatedInstances.NONE, Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty());
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return BETWEEN_LOOKS;
+    }
+
+    @Override
+    public Optional<Instant> wakeAt(State state) {
+        return Optional.of(state.nextLook());
+    }
+
+    @Override
+    public State observed(State state, Occasion occasion) {
+        if (!isNeeded(occasion)) {
+            return initial();
+        }
+        boolean restores = state.begins().filter(occasion::hasReached).isPresent();
+        return new State(
+                state.ended(),
+                TerminatedInstances.stillStopped(
+                        state.stopped(), occasion.seen().otherInstances().toList()),
+                state.countdown(),
+                state.begins(),
+                state.nextLook(),
+                restores ? Optional.of(RecoveryStatusMessages.RESTORING) : state.news());
+    }
+
+    private boolean isNeeded(Occasion occasion) {
+        return parts.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(occasion.seen());
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return Work.when(isNeeded(occasion) && occasion.hasReached(state.nextLook()), DEADLINE, () -> {
+            State after = look(state, occasion);
+            return latest -> after.withStopped(latest.stopped());
+        });
+    }
+
+    private State look(State before, Occasion occasion) {
+        Instant began = parts.clock().instant();
+        AutomaticRecoveryRules rule = new AutomaticRecoveryRules(
+                occasion.seen(),
+                LastSignsOfLife.NONE,
+                before.ended(),
+                occasion.agreement(),
+                parts.settings().maxLoss(),
+                parts.wallClock());
+        Optional<RecoveryCountdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
+        Problem obstacle;
+        try (RestorePortsProvider access = restores.get()) {
+            rule = gather(rule, before.stopped().values(), occasion, access.ports());
+            Optional<Problem> objection = rule.objection();
+            if (objection.isPresent()) {
+                return waiting(rule, Optional.empty(), BETWEEN_LOOKS, objection.get());
+            }
+            return attempt(
+                    rule,
+                    countdown,
+                    new AutomaticRestore(
+                            access, rule, parts.settings().reconcile().timeout(), audit));
+        } catch (CommandFailed e) {
+            obstacle = e.problem();
+        } catch (IOException e) {
+            obstacle = FileErrors.problem(e);
+        }
+        return waiting(
+                rule,
+                countdown,
+                pauseAfter(Duration.between(began, parts.clock().instant())),
+                obstacle);
+    }
+
+    /**
+     * Returns the rule with the signs of life and EC2's answers added. An interrupted restore ignores a failure of the store, because it already has
+     * its data.
+     */
+    private AutomaticRecoveryRules gather(AutomaticRecoveryRules known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
+            throws CommandFailed, IOException {
+        try {
+            return withEvidence(known, stopped, occasion, ports);
+        } catch (IOException e) {
+            if (AutomaticRecoveryRules.isInterruptedHere(known.seen())) {
+                return known;
+            }
+            throw e;
+        }
+    }
+
+    private AutomaticRecoveryRules withEvidence(
+            AutomaticRecoveryRules known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
+            throws CommandFailed, IOException {
+        Observation seen = known.seen();
+        LastSignsOfLife life = occasion.stateOf(SignOfLifeJob.State.class)
+                .map(SignOfLifeJob.State::life)
+                .orElse(LastSignsOfLife.NONE);
+        Optional<SnapshotRepository> store =
+                parts.settings().snapshots().location().map(any -> parts.store().snapshots(seen));
+        Instant asked = parts.clock().instant();
+        Instant then = store.isPresent() ? store.get().now() : parts.wallClock();
+        if (store.isPresent()) {
+            life = life.and(new SignOfLifeFiles(store.get().group(), known.maxLoss()).read(then));
+        }
+        AutomaticRecoveryRules rule = known.knowing(life);
+        Set<InstanceId> ids = rule.toLookUp();
+        Collection<Instance> answer =
+                ids.isEmpty() ? List.of() : ports.aws().lookUp(ids, seen).values();
+        Instant now = then.plus(Duration.between(asked, parts.clock().instant()));
+        return rule.told(stopped, now, store.isPresent()).told(answer, now, store.isPresent());
+    }
+
+    /** Restores the cluster if that is due, and otherwise only chooses the data. The countdown begins when that choice first succeeds. */
+    private State attempt(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> running, AutomaticRestore restore)
+            throws CommandFailed, IOException {
+        Instant began = parts.clock().instant();
+        if (rule.isDue(running, began)) {
+            return restore(rule, running, restore);
+        }
+        Recovery planned = restore.foresee();
+        RecoveryCountdown countdown = running.orElseGet(this::newCountdown);
+        Instant begins = countdown.end().plus(rule.turn());
+        Duration effort = Duration.between(began, parts.clock().instant());
+        Instant next = after(pauseAfter(effort));
+        return new State(
+                rule.ended(),
+                Optional.of(countdown),
+                Optional.of(begins),
+                // Another look must not delay the restore.
+                next.plus(effort.multipliedBy(2)).isBefore(begins) ? next : begins,
+                Optional.of(RecoveryStatusMessages.begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));
+    }
+
+    private State restore(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> countdown, AutomaticRestore restore)
+            throws CommandFailed, IOException {
+        try {
+            restore.run();
+        } catch (CommandFailed e) {
+            if (restore.hasBegun()) {
+                return waiting(rule, countdown, BETWEEN_LOOKS, e.problem());
+            }
+            throw e;
+        }
+        // The recording begins only when a round has seen the new cluster.
+        roundWanted.run();
+        return new State(TerminatedInstances.NONE, Optional.empty(), Optional.empty(), after(BETWEEN_LOOKS), Optional.empty());
+    }
+
+    private State waiting(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> countdown, Duration pause, Problem why) {
+        return new State(rule.ended(), countdown, Optional.empty(), after(pause), Optional.of(RecoveryStatusMessages.waits(why)));
+    }
+
+    private RecoveryCountdown newCountdown() {
+        Instant end = after(parts.settings().recoverAfter().orElseThrow());
+        return new RecoveryCountdown(end, parts.clock().toWallClock(end));
+    }
+
+    private static Duration pauseAfter(Duration effort) {
+        return Collections.min(List.of(BETWEEN_LOOKS.plus(effort.multipliedBy(PAUSE_PER_EFFORT)), LONGEST_PAUSE));
+    }
+
+    private Instant after(Duration time) {
+        return parts.clock().instant().plus(time);
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        Condition.Kind kind =
+                state.begins().isPresent() ? Condition.Kind.RECOVERY_BEGINS : Condition.Kind.RECOVERY_WAITS;
+        return state.news().map(it -> new Condition(kind, it)).stream().toList();
+    }
+}

@@ -1,0 +1,23 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.model.Observation;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.EtcdTool;
+import java.io.Closeable;
+
+/** Gives periodic mode what it needs for a restore. It is opened for one attempt, and its methods block. */
+public interface RestorePortsProvider extends Closeable {
+    RestorePorts ports() throws CommandFailed;
+
+    EtcdTool tool() throws CommandFailed;
+
+    RestoreExecutor.Target target() throws CommandFailed;
+
+    /** Lets the next attempt use the files that this one has downloaded, if they are unchanged. */
+    default void keepDownloads() {}
+
+    /** Puts this instance in service, and returns what AWS has done, for the log. */
+    String completeLaunchHook(Observation seen) throws CommandFailed;
+}

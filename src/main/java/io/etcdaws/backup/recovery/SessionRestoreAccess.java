@@ -1,0 +1,92 @@
+package io.etcdaws.backup.recovery;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.store.DownloadCache;
+import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives periodic mode the ports of the restore command. What the command would print goes to the log. */
+public record SessionRestoreAccess(Session session, DownloadCache downloads) implements RestorePortsProvider, RestorePorts.Operator {
+    private static final Logger log = LoggerFactory.getLogger(SessionRestoreAccess.class);
+
+    /** Downloads are kept for this time, which is longer than the pause between two attempts. */
+    private static final Duration KEEP_DOWNLOADS = Duration.ofMinutes(10);
+
+    /** Gives the session the download cache that all attempts share. */
+    public SessionRestoreAccess {
+        session.shared(DownloadCache.class, any -> downloads);
+    }
+
+    @Override
+    public void keepDownloads() {
+        ActorSystem<?> system = session.system();
+        system.scheduler()
+                .scheduleOnce(
+                        KEEP_DOWNLOADS, downloads.keep(), system.dispatchers().lookup(DispatcherSelector.blocking()));
+    }
+
+    @Override
+    public RestorePorts ports() throws CommandFailed {
+        try {
+            return RestorePorts.of(session, this);
+        } catch (CredentialsException e) {
+            throw new CommandFailed(ExitCode.CONFIGURATION, e);
+        }
+    }
+
+    @Override
+    public EtcdTool tool() throws CommandFailed {
+        return EtcdTool.find();
+    }
+
+    @Override
+    public RestoreExecutor.Target target() throws CommandFailed {
+        return RestoreExecutor.Target.toReplace(session.settings());
+    }
+
+    @Override
+    public String completeLaunchHook(Observation seen) throws CommandFailed {
+        return ClusterAccess.of(session)
+                .callAws(actions -> actions.complete(seen.self(), seen.group().name(), Transition.LAUNCHING));
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return InputStream.nullInputStream();
+    }
+
+    @Override
+    public void say(String line) {
+        log.info("automatic recovery: {}", line);
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(label);
+    }
+
+    @Override
+    public boolean confirm(String question) {
+        return false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        session.close();
+    }
+}

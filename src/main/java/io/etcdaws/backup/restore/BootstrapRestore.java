@@ -1,0 +1,126 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.BootstrapRestoreRules;
+import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.EtcdTool;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Gives a new group its first data. All nodes run this: one restores, and the others wait. {@link BootstrapRestoreRules} decides.
+ *
+ * @param tool finds etcd's tool, which only the node that restores needs
+ */
+public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, RestoreExecutor.Target target, RestoreExecutor.Request request) {
+    private static final Duration PAUSE = Duration.ofSeconds(3);
+
+    /** The restore is tried more than once, because a failure ends the creation of a stack, and its cause may only be a late answer of AWS. */
+    private static final int ATTEMPTS = 2;
+
+    /** Returns the step that this node would take now. */
+    public BootstrapRestoreRules.Step next() throws CommandFailed {
+        return BootstrapRestoreRules.next(ports.aws().observe());
+    }
+
+    /** Restores the backup, or waits until the group has had a cluster. Returns the cluster's id if this node has restored it. */
+    public Optional<ClusterId> run() throws CommandFailed, IOException {
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        String told = "";
+        int failures = 0;
+        while (true) {
+            Observation seen = ports.aws().observe();
+            BootstrapRestoreRules.Step step = BootstrapRestoreRules.next(seen);
+            if (!step.why().equals(told)) {
+                ports.operator().say(describe(step));
+                told = step.why();
+            }
+            if (step.action() == BootstrapRestoreRules.Action.SKIP) {
+                return Optional.empty();
+            }
+            if (step.action() == BootstrapRestoreRules.Action.RESTORE) {
+                try {
+                    return Optional.of(restore(seen));
+                } catch (CommandFailed | IOException e) {
+                    if (++failures == ATTEMPTS || isOver(waited)) {
+                        throw e;
+                    }
+                    ports.operator()
+                            .warn("The first attempt has failed: "
+                                    + (e instanceof Problem.Source it ? reworded(it.problem()) : e.getMessage()));
+                }
+            } else if (isOver(waited)) {
+                throw new CommandFailed(
+                        ExitCode.TIMED_OUT,
+                        "gave up waiting for the first restore: " + step.why(),
+                        Fix.of("on each node, run", OwnCommand.BOOTSTRAP));
+            }
+            ports.machine().sleep(PAUSE);
+        }
+    }
+
+    /** Rewords a failure for the first restore, which is one step of {@code setup}, and has none of the options of the restore command. */
+    public static Problem reworded(Problem failure) {
+        return failure.reworded(it -> it.aboutOneStep().withoutOptions());
+    }
+
+    public String describe(BootstrapRestoreRules.Step step) {
+        String action = switch (step.action()) {
+            case SKIP -> "This node does not use " + request.call().source();
+            case WAIT -> "This node waits";
+            case RESTORE ->
+                "It is this node's turn to restore " + request.call().source();
+        };
+        return action + ", because " + step.why();
+    }
+
+    private boolean isOver(Supplier<Duration> waited) {
+        return waited.get().compareTo(request.timeout()) > 0;
+    }
+
+    private ClusterId restore(Observation seen) throws CommandFailed, IOException {
+        UsedOnce gate = new UsedOnce(
+                ports.stores().snapshotsForSaving(seen).orElseThrow(),
+                request.call().source());
+        try (RestoreExecutor restore = new RestoreExecutor(ports, tool.find(), target, request, gate)) {
+            return restore.apply(restore.plan());
+        }
+    }
+
+    /** Allows the first restore only once for a group. If the group's store cannot be read or written, the restore fails. */
+    private record UsedOnce(SnapshotRepository own, String source) implements RestoreExecutor.Gate {
+        @Override
+        public void beforeBeginning(Observation seen) throws CommandFailed, IOException {
+            Optional<Problem> objection = BootstrapRestoreRules.objection(seen, trace(), source);
+            if (objection.isPresent()) {
+                throw new CommandFailed(ExitCode.REFUSED, objection.get());
+            }
+        }
+
+        @Override
+        public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
+            if (!new BootstrapMarkerFile(own.group()).write(restored, source)) {
+                throw new CommandFailed(
+                        ExitCode.REFUSED, "this group has restored a backup before", BootstrapRestoreRules.toRestoreByHand(source));
+            }
+        }
+
+        private BootstrapRestoreRules.Trace trace() throws IOException {
+            if (own.group().exists()) {
+                return BootstrapRestoreRules.Trace.BACKUP;
+            }
+            return new BootstrapMarkerFile(own.group()).exists() ? BootstrapRestoreRules.Trace.MARK : BootstrapRestoreRules.Trace.NONE;
+        }
+    }
+}

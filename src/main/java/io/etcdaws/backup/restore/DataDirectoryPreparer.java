@@ -1,0 +1,203 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.ReplayHashCheck;
+import io.etcdaws.backup.rules.restore.RevisionBumpRules;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Makes the data directory of the new cluster, and proves that the installed etcd serves it. This affects neither the group nor this node's member. */
+record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace workspace, Policy policy) {
+    /**
+     * Describes a data directory that is ready, but not in place yet.
+     *
+     * @param data the data that the directory was made from
+     * @param findings what was replayed, and whether etcd has served it, for the operator
+     */
+    record Prepared(RestoreCandidate data, Path directory, List<String> findings) {}
+
+    /** Describes a database file that has all the data to restore. The findings are lines for the operator. */
+    record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, List<String> findings) {}
+
+    Prepared prepare(RestoreSource source, Database database, long highestRevision, Node self)
+            throws IOException, CommandFailed {
+        List<String> findings = new ArrayList<>(database.findings());
+        fitQuota(database, source, findings);
+        RestoreCandidate data = database.data();
+        long size = Files.size(database.file());
+        long revision = data.version().revision();
+        // Old members would take a cluster with the same token for theirs.
+        String token = policy.clusterToken() + "-"
+                + Long.toHexString(ports.machine().now().toEpochMilli());
+        EtcdTool.NewMember member = new EtcdTool.NewMember(
+                self.id().value(), policy.peerUrl(self.address()).text(), token);
+        long ahead = RevisionBumpRules.of(ports.machine().now(), Math.max(highestRevision, revision)) - revision;
+        Path directory = workspace.file("data");
+        ports.operator().progress("Making the data directory").during(() -> {
+            tool.restore(database.file(), directory, member, ahead);
+            return directory;
+        });
+        Files.delete(database.file());
+        findings.add(tryOut(directory, source, size));
+        return new Prepared(data, directory, findings);
+    }
+
+    /** Fetches and checks the data, and replays its changes. Fails if the data is later than the moment. */
+    Database database(RestoreSource source, PointInTime until) throws IOException, CommandFailed {
+        for (String ofEarlierData : List.of("snapshot", "replay")) {
+            ScratchDirectory.deleteTree(workspace.file(ofEarlierData));
+        }
+        Optional<SnapshotFile> kept = workspace.takeKept(source);
+        // A kept file has taken half of its room already.
+        long needed = source.size().orElse(0) / (kept.isPresent() ? 2 : 1)
+                + 2 * source.changes().map(FetchedChanges::bytes).orElse(0L);
+        workspace.requireRoom(
+                source.changes().isPresent() ? source.candidate().description() : source.nameOfFile(), needed);
+        SnapshotFile file = kept.isPresent() ? kept.get() : fetch(source);
+        Database database = source.changes().isPresent()
+                ? replayed(source, file.path(), source.changes().get())
+                : fetched(source, file);
+        if (until.exact() && until.revision().isPresent()) {
+            long revision = source.changes().isPresent()
+                    ? database.data().version().revision()
+                    : ChangeReplayer.revisionOf(database.file());
+            if (!until.includes(revision)) {
+                throw new TooLate(source.nameOfFile() + " has the changes up to revision " + revision + " already");
+            }
+            if (revision < source.candidate().version().revision()) {
+                throw new DamagedSnapshot(
+                        source.nameOfFile(),
+                        "it has revision " + revision + ", but its description says "
+                                + source.candidate().version().revision());
+            }
+        }
+        return database;
+    }
+
+    /** Shrinks the database if it is too large for etcd's quota. See {@link DatabaseQuotaFitter}. */
+    void fitQuota(Database database, RestoreSource source, List<String> findings) throws IOException {
+        OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
+        new DatabaseQuotaFitter(
+                        ports.operator(),
+                        tool,
+                        workspace,
+                        RestoreQuotaCheck.of(ports.peers().quota(), ofSnapshot))
+                .apply(database.file(), findings);
+    }
+
+    private Database fetched(RestoreSource source, SnapshotFile file) throws IOException {
+        RestoreCandidate data = source.candidate();
+        boolean unchecked = data.kind() == RestoreCandidate.Kind.GIVEN || !file.hasChecksum();
+        return new Database(
+                unchecked ? data.at(tool.revision(data.description(), file.path())) : data,
+                file.path(),
+                ReplayHashCheck.NONE,
+                doubtAbout(source).toList());
+    }
+
+    private static Stream<String> doubtAbout(RestoreSource source) {
+        return source.description().flatMap(Snapshot::doubt).stream();
+    }
+
+    private Database replayed(RestoreSource source, Path snapshot, FetchedChanges changes) throws IOException {
+        Path directory = workspace.file("replay");
+        ChangeReplayer.Result result = ports.operator()
+                .progress("Replaying the recorded changes")
+                .during(() -> ports.machine().replay(tool).onto(snapshot, changes, directory));
+        return new Database(
+                source.candidate().at(result.revision()),
+                result.database(),
+                result.proof(),
+                Stream.concat(Stream.of(result.describe(changes)), doubtAbout(source))
+                        .toList());
+    }
+
+    /** Reports a snapshot that is later than the requested moment, because clients kept writing while the snapshot began. */
+    static final class TooLate extends IOException {
+        TooLate(String message) {
+            super(message);
+        }
+    }
+
+    private SnapshotFile fetch(RestoreSource source) throws IOException, CommandFailed {
+        String name = source.nameOfFile();
+        try (InputStream opened = source.opener().open();
+                InputStream stream =
+                        ports.operator().progress("Reading " + name).reading(opened, source.size())) {
+            return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
+        } catch (DamagedSnapshot | SnapshotFile.Refused e) {
+            throw e;
+        } catch (IOException e) {
+            IOException failure = new IoProblem(FileErrors.problem(e).after("cannot fetch " + name + ": "));
+            failure.initCause(e.getCause());
+            throw failure;
+        }
+    }
+
+    /**
+     * Starts etcd with a copy of the directory, and returns the result as a line for the plan. It uses a copy, because a running etcd lets leases
+     * expire.
+     */
+    private String tryOut(Path directory, RestoreSource source, long size) throws IOException, CommandFailed {
+        try {
+            ports.machine().requireMemory(size);
+            Path copy = workspace.copyTree(directory, "trial");
+            Optional<String> denied = ports.operator()
+                    .progress("Starting etcd with a copy")
+                    .during(() -> ports.machine().serveInScratch(copy));
+            ScratchDirectory.deleteTree(copy);
+            if (denied.isPresent()) {
+                throw new CommandFailed(
+                        ExitCode.CONFIGURATION,
+                        Wording.of(source.candidate().description()
+                                        + " has authentication turned on, and an etcd with a copy of it refuses this node: "
+                                        + denied.get())
+                                .plus(Unchanged.SENTENCE)
+                                .plus(". Give all nodes the login of a user who has the root role in that data, ")
+                                .plus(Rerun.THEN));
+            }
+            return "The etcd of this node has served a copy of this data";
+        } catch (RestoreDrill.Skipped e) {
+            ScratchDirectory.deleteTree(workspace.file("trial"));
+            return "It is not proven that etcd serves this data, because " + e.getMessage();
+        } catch (MachineException e) {
+            throw e;
+        } catch (IOException e) {
+            String from = source.description()
+                    .map(it -> "It is from etcd " + it.etcdVersion() + ". ")
+                    .orElse("");
+            throw new IOException(
+                    source.candidate().description() + " cannot be used: " + e.getMessage() + ". " + from
+                            + "If the etcd of this node is older than the one that wrote the data, upgrade it first",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.rules.restore.OutsideMemberRules;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Asks EC2 and the old members whether any of them is outside the group. {@link OutsideMemberRules} decides. */
+record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreInventory inventory) {
+
+    /**
+     * Returns findings for the outside members of the chosen data's cluster, and for an old cluster that is terminated. Fails if members outside the
+     * group could keep the old cluster running.
+     */
+    List<InventoryEntry> find(RestoreCandidate chosen, Observation seen) throws CommandFailed {
+        List<InventoryEntry> findings = new ArrayList<>();
+        for (ClusterId cluster : Stream.concat(inventory.newestCluster().stream(), chosen.version().cluster().stream())
+                .distinct()
+                .toList()) {
+            List<RestoreCandidate> listing = inventory.listing(cluster);
+            List<OutsideMemberRules> lists = listsOf(cluster, listing, seen);
+            List<OutsideMemberRules> latest = IntStream.range(0, lists.size())
+                    .filter(index -> !inventory.hasLaterMembersThan(listing.get(index)))
+                    .mapToObj(lists::get)
+                    .toList();
+            if (OutsideMemberRules.showTermination(latest)) {
+                findings.add(new InventoryEntry.Terminated(cluster));
+            }
+            if (chosen.version().isOf(cluster)) {
+                lists.stream()
+                        .flatMap(it -> it.found().stream().map(RestoreCandidate.KnownMember::address))
+                        .distinct()
+                        .sorted()
+                        .forEach(it -> findings.add(
+                                new InventoryEntry.Outsider(cluster, it, ports.peers().revision(it))));
+            }
+        }
+        return findings;
+    }
+
+    private List<OutsideMemberRules> listsOf(ClusterId cluster, List<RestoreCandidate> listing, Observation seen)
+            throws CommandFailed {
+        List<List<RestoreCandidate.KnownMember>> lists = new ArrayList<>();
+        for (RestoreCandidate one : listing) {
+            lists.add(membersIn(one));
+        }
+        List<RestoreCandidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
+        Map<Address, PeerState> answers = ports.peers()
+                .probe(all.stream()
+                        .map(RestoreCandidate.KnownMember::address)
+                        .filter(it -> seen.group().findAt(it).isEmpty())
+                        .collect(Collectors.toSet()));
+        Set<InstanceId> ids = OutsideMemberRules.toLookUp(all, seen);
+        Map<InstanceId, Instance> instances =
+                ids.isEmpty() ? Map.of() : ports.aws().lookUp(ids, seen);
+        List<OutsideMemberRules> outside = lists.stream()
+                .map(list -> new OutsideMemberRules(cluster, list, answers, instances, seen))
+                .toList();
+        for (OutsideMemberRules list : outside) {
+            RestoreGroupMonitor.refuse(list.refusal());
+        }
+        return outside;
+    }
+
+    private List<RestoreCandidate.KnownMember> membersIn(RestoreCandidate listing) throws CommandFailed {
+        if (!listing.name().equals(data.presentDatabase().toString())) {
+            return listing.members();
+        }
+        try (DatabaseFile file = new DatabaseFile(data.presentDatabase())) {
+            return file.members().stream().map(RestoreCandidate.KnownMember::of).toList();
+        } catch (DamagedSnapshot e) {
+            return List.of(); // etcd has started and writes the file, so the next observation has its list.
+        } catch (IOException e) {
+            throw new CommandFailed(
+                    ExitCode.PEERS_FILE,
+                    Wording.unchanged("cannot read the members of the old cluster: " + FileErrors.describe(e)),
+                    Fix.of(Wording.of(Rerun.after("correct that, and "))));
+        }
+    }
+}

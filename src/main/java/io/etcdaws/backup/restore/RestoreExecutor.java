@@ -1,0 +1,419 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.stages.RestoreClaim;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.rules.stages.RestoreStep;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.ReplaceableData;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Restores a snapshot on this node as a new cluster, step by step:
+ *
+ * <ol>
+ *   <li>choose the data, make a new data directory from it, and try that. This is the plan, see {@link RestorePlanner};
+ *   <li>wait until the old cluster has had time to recover;
+ *   <li>if the cluster serves, write the group's present tag again, which shows that this node may write it;
+ *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
+ *   <li>stop etcd here and set its data aside;
+ *   <li>wait until no other node can start the old cluster any more, see {@link RestoreFencer}. Cancel if one has newer data;
+ *   <li>put the new data in place. etcd's unit then starts by itself;
+ *   <li>wait until the cluster serves, and complete the tag.
+ * </ol>
+ *
+ * <p>{@link RestoreStateMachine} decides how a run goes on, also after an interruption.
+ */
+public final class RestoreExecutor implements Closeable {
+
+    /** If etcd does not serve after this time, the operator is reminded to start its unit. */
+    private static final Duration TIME_TO_START = Duration.ofSeconds(20);
+
+    /**
+     * Holds the operator's request for a restore.
+     *
+     * @param location the source, if it is a URL
+     * @param confirmed whether the operator has agreed before seeing the plan
+     * @param timeout how long the restore waits for the other nodes, and for etcd
+     * @param typedTimes the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
+     */
+    public record Request(
+            RestoreCommandLine call, Optional<URI> location, boolean confirmed, Duration timeout, String typedTimes) {
+        /** Returns a request that has {@code --yes}, and no relative times. */
+        public static Request unattended(RestoreCommandLine call, Duration timeout) {
+            return new Request(call, SnapshotLocations.parseArgument(call.source()), true, timeout, "");
+        }
+
+        /** Returns whether the request asks for the end of a backup, and not for a snapshot or a moment. */
+        public boolean wantsLatest() {
+            return (call.isLatest() || location.isPresent()) && call.until().isLatest();
+        }
+
+        /** Returns whether the restore continues although the old cluster serves. */
+        boolean replace() {
+            return call.replace();
+        }
+
+        /** Returns the source and its times as the operator has typed them. This text is the same for two runs of one command line. */
+        String typed() {
+            PointInTime until = call.until();
+            return typedTimes.isEmpty()
+                    ? call.data()
+                    : call.source() + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
+        }
+    }
+
+    /**
+     * Says where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
+     *
+     * @param usesPasswords whether this node logs in with a password, so that applications probably do so, too
+     */
+    public record Target(Path dataDirectory, ReplaceableData present, Policy policy, boolean usesPasswords) {
+        public static Target toRead(Settings settings) {
+            Path directory = settings.dataDirectory().path();
+            return new Target(
+                    directory,
+                    new EtcdData(
+                            directory,
+                            EtcdData.Origin.SETTING,
+                            settings.dataDirectory().log()),
+                    settings.policy(),
+                    settings.etcd().username().isPresent());
+        }
+
+        /**
+         * Returns the target of a restore that replaces this node's data. Fails on a proxy, and if the operator has not configured the data
+         * directory.
+         */
+        public static Target toReplace(Settings settings) throws CommandFailed {
+            if (settings.policy().role() == Policy.Role.PROXY) {
+                throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
+            }
+            if (!settings.dataDirectory().configured()) {
+                throw new CommandFailed(
+                        ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
+            }
+            return toRead(settings);
+        }
+    }
+
+    /** Adds conditions to a restore. Each method can end the restore by throwing an exception. */
+    public interface Gate {
+        Gate OPEN = new Gate() {};
+
+        /** Checks the group before a new plan is made, and again just before the tag is written. */
+        default void beforeBeginning(Observation seen) throws CommandFailed, IOException {}
+
+        /** Checks the group before an interrupted restore is finished or cancelled, in place of {@link #beforeBeginning}. */
+        default void beforeResuming(Observation seen) throws CommandFailed {}
+
+        /** Checks the data when it is chosen, and again just before the tag is written. The result is written into the tag. */
+        default Optional<Recovery> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
+            return Optional.empty();
+        }
+
+        /** Runs after all nodes have confirmed the restore, and before the restored data can serve. */
+        default void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {}
+    }
+
+    private final RestorePorts ports;
+    private final RestorePlanner planner;
+    private final RestoreWorkspace workspace;
+    private final DataDirectorySwap data;
+    private final RestoreGroupMonitor group;
+    private final RestoreStateMachine stateMachine;
+    private final RestoreFencer fencer;
+    private final Request request;
+    private final Gate gate;
+    private final boolean usesPasswords;
+
+    public RestoreExecutor(RestorePorts ports, EtcdTool tool, Target target, Request request) throws IOException {
+        this(ports, tool, target, request, Gate.OPEN);
+    }
+
+    public RestoreExecutor(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) throws IOException {
+        this.gate = gate;
+        this.usesPasswords = target.usesPasswords();
+        this.ports = ports;
+        this.data = new DataDirectorySwap(target.dataDirectory(), target.present());
+        this.workspace = data.workspace();
+        this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request, gate);
+        this.group = new RestoreGroupMonitor(ports, request);
+        this.stateMachine = new RestoreStateMachine(request.call(), data.requested(request), request.timeout());
+        this.fencer = new RestoreFencer(group, data, tool, stateMachine);
+        this.request = request;
+    }
+
+    /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
+    public RestorePlan plan() throws CommandFailed, IOException {
+        data.requireOwner();
+        Observation seen = group.observe();
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        RestoreDiskState disk = data.traces(seen, ports.machine());
+        RestoreStep step = stateMachine.first(disk, seen, Duration.ZERO);
+        if (step instanceof RestoreStep.Wait wait) {
+            ports.operator().warn("A restore was interrupted on this node. Waiting for " + wait.what());
+        }
+        while (step instanceof RestoreStep.Wait) {
+            ports.machine().sleep(RestoreGroupMonitor.PAUSE);
+            seen = group.observe();
+            disk = data.traces(seen, ports.machine());
+            step = stateMachine.first(disk, seen, waited.get());
+        }
+        if (step instanceof RestoreStep.Refuse refuse) {
+            throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+        }
+        if (step instanceof RestoreStep.Begin) {
+            Observation completed = RestoredClusterLoss.withCompletedTag(seen);
+            gate.beforeBeginning(completed);
+            return planner.plan(completed);
+        }
+        gate.beforeResuming(seen);
+        return step instanceof RestoreStep.Cancel cancel
+                ? new RestorePlan.Cancel(cancel, disk, seen)
+                : new RestorePlan.Finish((RestoreStep.Resume) step, disk, seen);
+    }
+
+    /** Returns the result of {@link Gate#admit} for the data that a new plan would choose. It fetches no snapshot. */
+    public Optional<Recovery> foresee() throws CommandFailed, IOException {
+        data.requireOwner();
+        return planner.choose(group.requireMayBegin()).recovery();
+    }
+
+    /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
+    public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
+        plan.lines().forEach(ports.operator()::say);
+        try {
+            if (plan instanceof RestorePlan.Cancel cancel) {
+                lockUnchanged(cancel.disk(), cancel.seen());
+                throw fencer.cancel(cancel.step());
+            }
+            return plan instanceof RestorePlan.Finish interrupted
+                    ? resume(interrupted)
+                    : begin((RestorePlan.Begin) plan);
+        } finally {
+            ports.machine().unlock();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        workspace.close();
+        data.deleteIfUnused();
+    }
+
+    private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
+        RestoreRecord record = plan.step().record();
+        InstanceId self = plan.seen().self().id();
+        if (plan.step().placed()) {
+            DataDirectory placed = plan.seen().dataDirectory();
+            if (!placed.holdsData() || !placed.writtenOn().equals(Optional.of(self))) {
+                lockUnchanged(plan.disk(), plan.seen());
+                data.completePlacing(self);
+            }
+            finish(record.cluster(), Optional.empty());
+        } else {
+            lockUnchanged(plan.disk(), plan.seen());
+            if (group.observe().dataDirectory().holdsData()) {
+                saveReplaced(group.requireMayBegin());
+            }
+            place(record, RestoreClaim.in(plan.seen()), self);
+        }
+        return record.cluster();
+    }
+
+    /** Takes the lock, and fails if another run has gone on with the restore since the plan. */
+    private void lockUnchanged(RestoreDiskState planned, Observation seen) throws CommandFailed, IOException {
+        takeLock();
+        RestoreDiskState now = data.traces(seen, ports.machine());
+        if (!now.record().equals(planned.record()) || !now.prepared().equals(planned.prepared())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "another run on this node has ended that restore meanwhile, or has gone on with it. This run has changed nothing",
+                    Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+        }
+    }
+
+    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        if (!request.confirmed()
+                && !ports.operator()
+                        .confirm("Replace the data of group "
+                                + plan.selection()
+                                        .inventory()
+                                        .group()
+                                        .orElseThrow()
+                                        .group()
+                                        .name() + "?")) {
+            throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
+        }
+        takeLock();
+        return restore(plan);
+    }
+
+    private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        Observation seen = group.requireMayBegin();
+        if (!request.replace() && plan.selection().mayRecover(plan.data(), seen)) {
+            seen = awaitLoss();
+        }
+        Optional<ClusterTag> present = Restoring.presentTag(seen);
+        if (present.isPresent()) {
+            ports.aws().writeTag(present.get(), seen);
+        }
+        saveReplaced(seen);
+        return claimAndPlace(plan, seen);
+    }
+
+    /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
+    private Observation awaitLoss() throws CommandFailed {
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        ports.operator().say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
+        Observation seen = group.requireMayBegin();
+        while (!Restoring.isLost(waited.get())) {
+            ports.machine().sleep(RestoreGroupMonitor.PAUSE);
+            seen = group.requireMayBegin();
+        }
+        return seen;
+    }
+
+    /**
+     * Checks the group once more, tags it, and puts the data in place. Until the group is tagged, another restore may begin, and a member may get
+     * newer data.
+     */
+    private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
+        RestoreSelection selection = plan.selection();
+        List<InventoryEntry> outside = new OutsideMemberSearch(ports, data, selection.inventory()).find(plan.data(), before);
+        RestoreGroupMonitor.requireUnchanged(selection.lossOutside(plan.data(), outside).map(DataLoss::text));
+        Observation seen = group.requireMayBegin();
+        RestoreGroupMonitor.requireUnchanged(selection.overtaking(plan.data(), () -> NodeDataFinder.running(ports, seen))
+                .map(newer -> newer + " has later changes than the plan showed"));
+        gate.beforeBeginning(seen);
+        RestoreClaim claim =
+                new RestoreClaim(selection.limit(plan.data()), selection.wanted(plan.data()), gate.admit(selection, plan.data(), seen));
+        // The data and its record stay if the tag fails, because AWS may have applied it.
+        RestoreRecord record = data.begin(plan, stateMachine);
+        ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
+        fencer.claim(record, claim, seen);
+        place(record, claim, seen.self().id());
+        return record.cluster();
+    }
+
+    /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
+    private void saveReplaced(Observation seen) throws CommandFailed, IOException {
+        Optional<Address> serving = seen.peers().entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
+                .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
+                .map(Map.Entry::getKey);
+        if (serving.isPresent()) {
+            new SafetySnapshots(ports, seen)
+                    .saveReplaced(
+                            serving.get(), data.replacedFile(ports.machine().now()));
+        }
+    }
+
+    private void place(RestoreRecord claimed, RestoreClaim claim, InstanceId self) throws CommandFailed, IOException {
+        RestoreRecord record = data.setOldAside(claimed, ports);
+        fencer.await(record, claim);
+        gate.beforePlacing(record.cluster(), claim.recovery());
+        data.putInPlace(record, self, ports.machine());
+        ports.operator().say("The restored data is in place; etcd starts with it now");
+        finish(record.cluster(), claim.recovery());
+    }
+
+    private void takeLock() throws CommandFailed, IOException {
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        while (!ports.machine().tryLock()) {
+            group.pause(waited.get(), Problem.of(Describe.LOCKED_OUT));
+        }
+    }
+
+    private void finish(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
+        // From here on etcd's unit may start it.
+        ports.machine().unlock();
+        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> withoutQuorum = waited;
+        boolean reminded = false;
+        Observation seen = group.observe();
+        while (!Restoring.servesHere(restored, seen)) {
+            if (!RestoredClusterLoss.hasLostQuorum(restored, seen)) {
+                withoutQuorum = ports.machine().stopwatch();
+            } else if (Restoring.isLost(withoutQuorum.get())) {
+                throw new CommandFailed(ExitCode.TIMED_OUT, RestoreStateMachine.quorumLost(restored));
+            }
+            endOldAlarms(restored, seen);
+            if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
+                ports.operator()
+                        .say(Fix.of(
+                                        "etcd does not serve yet. If its unit does not run, start it",
+                                        ToolCommand.START_ETCD)
+                                .toString());
+                reminded = true;
+            }
+            group.pause(
+                    waited.get(),
+                    new Problem(
+                            "etcd does not serve the restored data",
+                            Fix.of("if its unit does not run, start it", ToolCommand.START_ETCD)
+                                    .then("otherwise see its log", ToolCommand.LOG_OF_ETCD)
+                                    .then(Wording.of(Rerun.THEN))));
+            seen = group.observe();
+        }
+        endOldAlarms(restored, seen);
+        fencer.complete(restored, recovery, seen);
+        new SafetySnapshots(ports, seen).saveFirst();
+        ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
+        if (usesPasswords) {
+            ports.operator()
+                    .say(
+                            "Restart the applications that log in with a password. Their requests can hang until they log in again");
+        }
+        // Until now, the same command would finish this restore, and not go back in time once more.
+        data.cleanUp(restored);
+    }
+
+    private void endOldAlarms(ClusterId restored, Observation seen) {
+        if (Restoring.hasOldAlarm(restored, seen)) {
+            ports.peers().endOldAlarms(seen);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.stages.FencingProgress;
+import io.etcdaws.backup.rules.stages.RestoreClaim;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.rules.stages.RestoreStep;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link RestoreStateMachine} decides. */
+record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool tool, RestoreStateMachine stateMachine) {
+
+    void claim(RestoreRecord record, RestoreClaim claim, Observation seen) throws CommandFailed {
+        RestoreCommandLine call = stateMachine.call();
+        try {
+            ports().aws().writeTag(claim.tag(record.cluster(), call.replace(), seen), seen);
+        } catch (CommandFailed e) {
+            throw new CommandFailed(
+                    e.exitCode(),
+                    e.problem()
+                            .and("If AWS has applied the tag nevertheless, the group waits for this restore")
+                            .then(Fix.of(
+                                    "finish the restore", new RestoreConsent(call, false, record.wentBackFor(call)).again())));
+        }
+    }
+
+    /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
+    void await(RestoreRecord record, RestoreClaim first) throws CommandFailed, IOException {
+        Optional<DataStateVersion> old = readOld(record, first);
+        Supplier<Duration> waited = ports().machine().stopwatch();
+        RestoreClaim claim = first;
+        Optional<FencingProgress> earlier = Optional.empty();
+        String told = "";
+        while (true) {
+            Observation seen = group.observe();
+            Restoring.Start start = Restoring.mayStart(record.cluster(), seen);
+            FencingProgress progress =
+                    earlier.isPresent() ? earlier.get().then(start, waited.get()) : FencingProgress.first(start, waited.get());
+            earlier = Optional.of(progress);
+            RestoreStep step = stateMachine.next(record, claim, old, progress, seen);
+            if (step instanceof RestoreStep.Place) {
+                return;
+            } else if (step instanceof RestoreStep.Cancel cancel) {
+                throw cancel(cancel);
+            } else if (step instanceof RestoreStep.Refuse refuse) {
+                throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+            } else if (step instanceof RestoreStep.ClaimAgain again) {
+                claim = again.claim();
+                claim(record, claim, seen);
+                earlier = Optional.empty();
+                step = again.then();
+            }
+            String open = ((RestoreStep.Wait) step).what();
+            if (!open.equals(told)) {
+                ports().operator().say("Waiting for " + open);
+                told = open;
+            }
+            group.pause(
+                    progress.waited(),
+                    new Problem(
+                            "a node can still start the old cluster. Gave up waiting for " + open,
+                            Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD)
+                                    .then(Wording.of(Rerun.THEN))));
+        }
+    }
+
+    private Optional<DataStateVersion> readOld(RestoreRecord record, RestoreClaim claim) throws CommandFailed {
+        try {
+            return data.old(record, claim, tool);
+        } catch (IOException e) {
+            String why = "cannot tell whether the old data of this node has later writes than the plan showed: "
+                    + FileErrors.describe(e);
+            RestoreConsent consent = new RestoreConsent(stateMachine.call(), false, record.wentBackFor(stateMachine.call()));
+            if (!consent.giveUpUnreadData()) {
+                throw new CommandFailed(
+                        ExitCode.PEERS_FILE,
+                        Problem.of(why)
+                                .and("The group waits for this restore")
+                                .then(Fix.of(Wording.of(Rerun.after("correct that, and ")))
+                                        .then(
+                                                "or finish the restore without that check",
+                                                consent.again().acceptingLoss(true))));
+            }
+            ports().operator().warn("Going on, although etcd-aws " + why);
+            return Optional.empty();
+        }
+    }
+
+    /** Undoes the restore, and returns the failure that ends the command. */
+    CommandFailed cancel(RestoreStep.Cancel step) throws CommandFailed, IOException {
+        data.store(step.record());
+        // A node that confirms at this moment writes the restore into the tag again.
+        Supplier<Duration> sinceTag = ports().machine().stopwatch();
+        Supplier<Duration> waited = ports().machine().stopwatch();
+        do {
+            Observation seen = group.observe();
+            Optional<ClusterTag> before = RestoreStateMachine.withdrawal(step.record(), seen);
+            if (before.isPresent()) {
+                ports().aws().writeTag(before.get(), seen);
+                sinceTag = ports().machine().stopwatch();
+            }
+            ports().machine().sleep(RestoreGroupMonitor.PAUSE);
+        } while (sinceTag.get().compareTo(FencingProgress.TIME_TO_SEE_TAG) < 0
+                && waited.get().compareTo(stateMachine.timeout()) < 0);
+        data.putBack(step.record());
+        data.cleanUp(step.record().cluster());
+        return new CommandFailed(ExitCode.REFUSED, step.why());
+    }
+
+    /** Tags the group with the restored cluster, which serves. */
+    void complete(ClusterId restored, Optional<Recovery> recovery, Observation seen) throws CommandFailed {
+        Optional<Recovery> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
+        ports().aws()
+                .writeTag(
+                        Restoring.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),
+                        seen);
+    }
+
+    private RestorePorts ports() {
+        return group.ports();
+    }
+}

@@ -1,0 +1,65 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.NodeDataLossRules;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
+import io.etcdaws.membership.rules.data.UnknownFormat;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Observes the group between the steps of a restore, and ends the restore if it may not go on. */
+record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) {
+
+    static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** Observes the group, and fails if the tag or note that the restore would overwrite has an unknown format. */
+    Observation observe() throws CommandFailed {
+        Observation seen = ports.aws().observe();
+        refuse(UnknownFormat.in(seen));
+        return seen;
+    }
+
+    /** Returns a new observation of the group, or fails if no restore may begin in it. */
+    Observation requireMayBegin() throws CommandFailed {
+        Observation seen = RestoredClusterLoss.withCompletedTag(observe());
+        refuse(Restoring.whyNotBegin(seen, request.replace()));
+        requireUnchanged(NodeDataLossRules.silentMajority(seen)
+                .filter(it -> !RestoreConsent.unattended(request.call()).accept(it.need()))
+                .map(DataLoss::text));
+        return seen;
+    }
+
+    static void requireUnchanged(Optional<String> news) throws CommandFailed {
+        if (news.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    Wording.of(news.get())
+                            .plus(Unchanged.SENTENCE)
+                            .plus(new Rerun(". Run this command again", ". The recovery tries again")));
+        }
+    }
+
+    static void refuse(Optional<Refuse> refusal) throws CommandFailed {
+        if (refusal.isPresent()) {
+            throw new CommandFailed(ExitCode.REFUSED, refusal.get().problem());
+        }
+    }
+
+    void pause(Duration waited, Problem why) throws CommandFailed {
+        if (waited.compareTo(request.timeout()) > 0) {
+            throw new CommandFailed(ExitCode.TIMED_OUT, why);
+        }
+        ports.machine().sleep(PAUSE);
+    }
+}

@@ -1,0 +1,22 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import java.util.Optional;
+
+/** Ends a command because of a {@link RestoreRefusal}. */
+public final class RestoreRefusedException extends CommandFailed {
+    private final transient Optional<RestoreCandidate> offered;
+
+    RestoreRefusedException(ExitCode exitCode, RestoreRefusal refusal) {
+        super(exitCode, refusal.problem());
+        this.offered = refusal.offered();
+    }
+
+    /** Returns the data that the advised command uses, or empty if no data is offered. */
+    public Optional<RestoreCandidate> offered() {
+        return offered;
+    }
+}

@@ -1,0 +1,69 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Pairs data that can be restored with the way to read it.
+ *
+ * @param description the description of the snapshot, if it is a stored one
+ * @param changes the recorded changes that are replayed after the snapshot is read
+ */
+record RestoreSource(RestoreCandidate candidate, Optional<Snapshot> description, Opener opener, Optional<FetchedChanges> changes) {
+    /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
+    interface Opener {
+        InputStream open() throws IOException, CommandFailed;
+    }
+
+    static RestoreSource stored(RestoreCandidate candidate, Snapshot snapshot, SnapshotRepository snapshots) {
+        return new RestoreSource(candidate, Optional.of(snapshot), () -> snapshots.open(snapshot), Optional.empty());
+    }
+
+    /** Returns the source for a file. Its cluster is unknown, and so is its revision until the file is read. */
+    static RestoreSource file(String name, Instant written, Opener opener) {
+        DataStateVersion version = new DataStateVersion(Optional.empty(), 0, written);
+        return of(new RestoreCandidate(name, name, RestoreCandidate.Kind.GIVEN, version, List.of()), opener);
+    }
+
+    static RestoreSource of(RestoreCandidate candidate, Opener opener) {
+        return new RestoreSource(candidate, Optional.empty(), opener, Optional.empty());
+    }
+
+    /** Returns the size of the database, or empty if it is not known before the data is read. */
+    OptionalLong size() {
+        return description.stream().mapToLong(Snapshot::size).findFirst();
+    }
+
+    /** Returns the name that messages show for what {@link #opener} reads. */
+    String nameOfFile() {
+        return description.map(it -> it.id().toString()).orElse(candidate.description());
+    }
+
+    /** Returns the exit code for a failure to use this data. Damage in data that the operator has given counts as wrong input. */
+    ExitCode exitCodeOf(IOException failure) {
+        boolean wrongInput = candidate.kind() == RestoreCandidate.Kind.GIVEN
+                && (failure instanceof DamagedSnapshot || failure instanceof SnapshotFile.Refused);
+        return wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(failure);
+    }
+
+    RestoreSource as(RestoreCandidate other) {
+        return new RestoreSource(other, description, opener, changes);
+    }
+
+    RestoreSource continuedTo(RestoreCandidate replay, FetchedChanges fetched) {
+        return new RestoreSource(replay, description, opener, Optional.of(fetched));
+    }
+}

@@ -1,0 +1,281 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.RestoreIntent;
+import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.ReplayHashCheck;
+import io.etcdaws.backup.rules.restore.AuthDataSelection;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the data that {@link RestoreSelection} ranks first. Whatever it learns on the way, such as how far the changes lead or that a snapshot is damaged, is
+ * added to the inventory, and the data is then chosen again.
+ */
+final class RestoreSourceLoader {
+    /** Uses a database that was fetched and checked. */
+    interface Use<T> {
+        T of(RestoreSource source, DataDirectoryPreparer.Database database) throws IOException, CommandFailed;
+    }
+
+    /**
+     * Names the places to look for data in.
+     *
+     * @param otherGroup the group that owns the backup, or empty if it is this node's group
+     * @param hasStoreFault whether a store has failed so far
+     */
+    record Places(
+            Optional<BackupInventoryBuilder> backup,
+            Optional<String> otherGroup,
+            Optional<NodeDataFinder> nodes,
+            BooleanSupplier hasStoreFault) {}
+
+    private final RestorePorts ports;
+    private final RestoreWorkspace workspace;
+    private final RestoreIntent intent;
+    private final Places places;
+    /** Maps the name of all data to its source, except for the snapshots of the catalog. */
+    private final Map<String, RestoreSource> sources = new HashMap<>();
+
+    private final Map<String, FetchedChanges> changes = new HashMap<>();
+    private RestoreInventory inventory;
+    private Optional<ExitCode> storeFailure = Optional.empty();
+    private Optional<ExitCode> dataFailure = Optional.empty();
+    private @Nullable RestoreSelection selection;
+    private @Nullable AuthDataSelection chosen;
+
+    /** Finds the data in the given places. {@code named} is the data that the operator has named. */
+    RestoreSourceLoader(RestorePorts ports, RestoreWorkspace workspace, RestoreIntent intent, Places places, List<RestoreSource> named)
+            throws IOException {
+        this.ports = ports;
+        this.workspace = workspace;
+        this.intent = intent;
+        this.places = places;
+        this.inventory = new RestoreInventory(
+                places.backup().map(it -> it.backup().toString()),
+                places.nodes().map(NodeDataFinder::seen),
+                List.of());
+        if (places.backup().isPresent()) {
+            readBackup(places.backup().get());
+        }
+        places.nodes().ifPresent(nodes -> {
+            nodes.sources().forEach(it -> sources.put(it.candidate().name(), it));
+            add(nodes.findings());
+        });
+        if (places.nodes().isPresent() && backup().isPresent()) {
+            readVerdicts(places.nodes().get(), backup().get().backup());
+        }
+        named.forEach(it -> sources.put(it.candidate().name(), it));
+    }
+
+    private void readVerdicts(NodeDataFinder nodes, BackupReader backup) throws IOException {
+        try {
+            add(nodes.verdictsIn(backup.files().group()));
+        } catch (IOException e) {
+            noteUnexamined("cannot tell which members have wrong data", e);
+        }
+    }
+
+    private void readBackup(BackupInventoryBuilder backup) throws IOException {
+        try {
+            inventory = backup.snapshots(inventory.group());
+        } catch (IOException e) {
+            storeFailure = Optional.of(ExitCode.of(e));
+            noteUnexamined("cannot list the snapshots", e);
+            return;
+        }
+        backup.backup().files().group().remark().ifPresent(ports.operator()::warn);
+        if (!(intent instanceof RestoreIntent.Named)) {
+            add(backup.otherClusters(intent.until()));
+        }
+        // Only its description says when a snapshot was taken.
+        if (intent instanceof RestoreIntent.Latest
+                || (intent instanceof RestoreIntent.AtMoment && intent.until().time().isEmpty())) {
+            recoverNewest(backup.backup());
+        }
+    }
+
+    /** Adds a failure of the store as a finding, because the nodes may have the data. If no nodes are searched, it throws the failure. */
+    private void noteUnexamined(String what, IOException failure) throws IOException {
+        if (places.nodes().isEmpty()) {
+            throw failure;
+        }
+        add(List.of(new InventoryEntry.Unexamined(what + " (" + FileErrors.describe(failure) + ")")));
+    }
+
+    private void recoverNewest(BackupReader backup) {
+        try {
+            Optional<SnapshotId> id = backup.newestUndescribed();
+            Optional<Snapshot> recovered = id.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(backup.recover(id.get(), workspace.file("undescribed"), workspace.room()));
+            recovered.filter(it -> !it.isSuspect()).ifPresent(snapshot -> {
+                RestoreCandidate data = BackupInventoryBuilder.candidateOf(snapshot, RestoreCandidate.Kind.UNDESCRIBED);
+                sources.put(data.name(), RestoreSource.stored(data, snapshot, backup.files()));
+                inventory = inventory.withRecovered(data);
+            });
+        } catch (IOException e) {
+            // The inventory still has this snapshot as hidden.
+        }
+    }
+
+    void add(List<? extends InventoryEntry> findings) {
+        if (!findings.isEmpty()) {
+            inventory = inventory.with(findings);
+            selection = null;
+            chosen = null;
+        }
+    }
+
+    /** Returns the backup, or empty if there is none or it cannot be listed. */
+    Optional<BackupInventoryBuilder> backup() {
+        return storeFailure.isEmpty() ? places.backup() : Optional.empty();
+    }
+
+    RestoreSelection choice() throws IOException {
+        if (selection == null) {
+            RestoreCandidateRanking ranking = new RestoreCandidateRanking(intent, inventory);
+            for (RestoreCandidate snapshot : ranking.toContinue()) {
+                readChanges(snapshot, ranking);
+            }
+            selection = RestoreSelection.of(
+                    intent,
+                    places.hasStoreFault().getAsBoolean() ? inventory.with(new InventoryEntry.StoreFault()) : inventory);
+        }
+        return selection;
+    }
+
+    private void readChanges(RestoreCandidate snapshot, RestoreCandidateRanking ranking) throws IOException {
+        BackupInventoryBuilder backup = places.backup().orElseThrow();
+        try {
+            if (intent instanceof RestoreIntent.Latest
+                    && !ranking.needsChanges(snapshot, backup.backup().lastChangesAfter(snapshot.version()))) {
+                return;
+            }
+            Path directory = Files.createDirectories(workspace.file("changes"));
+            BackupInventoryBuilder.Continued continued =
+                    backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory);
+            changes.put(snapshot.name(), continued.changes());
+            add(List.of(continued.finding()));
+        } catch (MachineException e) {
+            if (!(intent instanceof RestoreIntent.Latest)) {
+                throw e;
+            }
+            noteUnexamined("cannot fetch the recorded changes", e);
+            // Other data may fit without them.
+            ScratchDirectory.deleteTree(workspace.file("changes"));
+        } catch (IOException e) {
+            noteUnexamined("cannot list the recorded changes", e);
+        }
+    }
+
+    /** Returns the data that the command uses, or throws the refusal if there is one. */
+    RestoreSource choose() throws CommandFailed, IOException {
+        RestoreSource source = sourceOf(chosen().data());
+        return places.otherGroup()
+                .map(group -> source.as(source.candidate().ofGroup(group)))
+                .orElse(source);
+    }
+
+    private AuthDataSelection chosen() throws CommandFailed, IOException {
+        RestoreSelection now = choice();
+        if (chosen == null) {
+            Optional<RestoreRefusal> refusal = now.refusal();
+            if (refusal.isPresent()) {
+                throw new RestoreRefusedException(exitCodeOf(refusal.get(), now), refusal.get());
+            }
+            chosen = AuthDataSelection.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
+        }
+        return chosen;
+    }
+
+    private ExitCode exitCodeOf(RestoreRefusal refusal, RestoreSelection now) {
+        return dataFailure.orElseGet(() -> switch (refusal.cause()) {
+            case NO_SUCH_DATA -> ExitCode.CONFIGURATION;
+            case UNUSABLE -> ExitCode.PEERS_FILE;
+            case LOSS -> now.chosen().isEmpty() ? storeFailure.orElse(ExitCode.REFUSED) : ExitCode.REFUSED;
+        });
+    }
+
+    private RestoreSource sourceOf(RestoreCandidate data) throws IOException {
+        RestoreSource base = sources.get(data.baseName());
+        if (base == null) {
+            BackupInventoryBuilder backup = places.backup().orElseThrow();
+            base = RestoreSource.stored(data, backup.snapshotOf(data), backup.backup().files());
+        }
+        return data.kind() == RestoreCandidate.Kind.CHANGES
+                ? base.continuedTo(data, Objects.requireNonNull(changes.get(data.baseName())))
+                : base;
+    }
+
+    /** Returns the {@linkplain NodeDataFinder#usersVersion version of the users} in the data, or empty if it cannot be read. The plan then has a warning. */
+    private OptionalLong usersVersion(RestoreCandidate data) {
+        try {
+            return places.nodes().orElseThrow().usersVersion(sourceOf(data));
+        } catch (IOException | CommandFailed e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Fetches the chosen data, and uses it. If that fails, the next candidate is used if it loses nothing, and is advised otherwise. */
+    <T> T use(DataDirectoryPreparer preparer, Use<T> use) throws CommandFailed, IOException {
+        while (true) {
+            RestoreSource source = choose();
+            InventoryEntry.Flaw.Kind ofDamage = InventoryEntry.Flaw.Kind.DAMAGED;
+            try {
+                DataDirectoryPreparer.Database database = preparer.database(source, intent.until());
+                ofDamage = InventoryEntry.Flaw.Kind.FAILED;
+                if (database.proof() == ReplayHashCheck.OTHER_KEYS) {
+                    dataFailure = Optional.of(ExitCode.PEERS_FILE);
+                    add(List.of(new InventoryEntry.OtherKeys(source.candidate().name())));
+                    chosen();
+                }
+                return use.of(source, database);
+            } catch (IOException e) {
+                boolean ofSnapshot = e instanceof DamagedSnapshot || e instanceof DataDirectoryPreparer.TooLate;
+                String name = source.candidate().name();
+                dataFailure = dataFailure.or(() -> Optional.of(source.exitCodeOf(e)));
+                add(List.of(
+                        ofSnapshot
+                                ? new InventoryEntry.Flaw(chosen().data().baseName(), ofDamage, FileErrors.problem(e))
+                                : new InventoryEntry.Flaw(name, InventoryEntry.Flaw.Kind.FAILED, FileErrors.problem(e))));
+            }
+        }
+    }
+
+    /**
+     * Returns the lines of the plan that say what the chosen data loses. The caller passes the revision, because that of a file is only known after
+     * it was read.
+     */
+    List<String> lines(long revision) throws CommandFailed, IOException {
+        AuthDataSelection data = chosen();
+        return Stream.concat(choice().lines(data.data().at(revision)).stream(), data.warnings().stream())
+                .toList();
+    }
+}

@@ -1,0 +1,299 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.StdinRedirectedCommand;
+import io.etcdaws.backup.rules.restore.RestoreIntent;
+import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.NodeDataLossRules;
+import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.snapshot.BackupUrl;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.etcd.client.ChangeSource;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Resolves a request into an {@link RestoreIntent}, and into the places in which a {@link RestoreSourceLoader} looks for its data. */
+final class RestoreSourceResolver {
+    private static final String DATA = ".db.gz";
+
+    private final RestorePorts ports;
+    private final RestoreWorkspace workspace;
+    private final RestoreExecutor.Request request;
+    private final List<RetryingSnapshotStore> stores = new ArrayList<>();
+    private Optional<BackupReader> ownBackup = Optional.empty();
+
+    RestoreSourceResolver(RestorePorts ports, RestoreWorkspace workspace, RestoreExecutor.Request request) {
+        this.ports = ports;
+        this.workspace = workspace;
+        this.request = request;
+    }
+
+    private Optional<BackupReader> ownBackup(Observation seen) {
+        ownBackup = ownBackup.or(() -> ports.stores()
+                .snapshots(seen)
+                .map(SnapshotRepository::group)
+                .map(group ->
+                        new BackupReader(group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
+        return ownBackup;
+    }
+
+    private SnapshotStore patient(SnapshotStore store) {
+        RetryingSnapshotStore patient = new RetryingSnapshotStore(store, ports.operator()::warn);
+        stores.add(patient);
+        return patient;
+    }
+
+    private boolean hasStoreFault() {
+        return stores.stream().anyMatch(RetryingSnapshotStore::hasFailed);
+    }
+
+    /** Looks for the requested data in the group's backup, and on its nodes. */
+    RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent) throws CommandFailed, IOException {
+        if (!request.call().isLatest()) {
+            return inGroup(nodes, consent, named(nodes));
+        }
+        Observation seen = nodes.seen();
+        Optional<BackupReader> backup = ownBackup(seen);
+        PointInTime until = request.call().until();
+        if (backup.isPresent() && !until.isLatest()) {
+            until = resolve(
+                    backup.get(),
+                    ports.peers().confirmed(seen),
+                    consent.again().acceptingLoss(needsToAcceptSilence(consent, seen)));
+        }
+        RestoreSourceLoader loader = new RestoreSourceLoader(ports, workspace, RestoreIntent.of(until, consent), placesOf(backup, nodes), List.of());
+        if (loader.backup().isPresent() && !seen.clusters().serves()) {
+            loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);
+        }
+        // A backup that cannot be listed is a finding already, and the search would wait for it again.
+        loader.add(lostFiles(consent, loader.backup().map(it -> it.backup().files())));
+        return loader;
+    }
+
+    private static boolean needsToAcceptSilence(RestoreConsent consent, Observation seen) {
+        return NodeDataLossRules.silentMajority(seen)
+                .filter(it ->
+                        !RestoreConsent.unattended(consent.again().acceptingLoss(false)).accept(it.need()))
+                .isPresent();
+    }
+
+    /**
+     * Looks in the group for what the data from a URL replaces. Damage to a snapshot with the same id in the group's own backup does not affect that
+     * data.
+     */
+    RestoreSourceLoader inGroupFromUrl(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data) throws IOException {
+        return inGroup(
+                nodes, consent, data.as(data.candidate().namedBy(request.call().source())));
+    }
+
+    /** Looks in the group for what the given data replaces. */
+    private RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data) throws IOException {
+        return new RestoreSourceLoader(
+                ports,
+                workspace,
+                new RestoreIntent.Named(data.candidate(), consent),
+                placesOf(ownBackup(nodes.seen()), nodes),
+                List.of(data));
+    }
+
+    private RestoreSourceLoader.Places placesOf(Optional<BackupReader> backup, NodeDataFinder nodes) {
+        return new RestoreSourceLoader.Places(
+                backup.map(BackupInventoryBuilder::new), Optional.empty(), Optional.of(nodes), this::hasStoreFault);
+    }
+
+    /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
+    RestoreSourceLoader withoutGroup() throws CommandFailed, IOException {
+        RestoreConsent consent = new RestoreConsent(request.call(), !request.confirmed(), false);
+        Optional<BackupUrl> url = request.location()
+                .map(it -> new BackupUrl(it, location -> patient(ports.stores().store(location))));
+        Optional<RestoreSource> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
+        if (file.isPresent()) {
+            return new RestoreSourceLoader(
+                    ports,
+                    workspace,
+                    new RestoreIntent.Named(file.get().candidate(), consent),
+                    new RestoreSourceLoader.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
+                    List.of(file.get()));
+        }
+        GroupBackupLocation group = ports.stores().groupAt(url.orElseThrow());
+        BackupReader backup = new BackupReader(group.snapshots(), ports.operator()::progress);
+        backup.absentChanges().ifPresent(ports.operator()::warn);
+        PointInTime until = backup.catalog().readable().isEmpty()
+                ? request.call().until()
+                : resolve(backup, Optional.empty(), request.call().acceptingLoss(false));
+        RestoreSourceLoader loader = new RestoreSourceLoader(
+                ports,
+                workspace,
+                RestoreIntent.of(until, consent),
+                new RestoreSourceLoader.Places(
+                        Optional.of(new BackupInventoryBuilder(backup)),
+                        Optional.of(group.name()),
+                        Optional.empty(),
+                        this::hasStoreFault),
+                List.of());
+        loader.add(lostFiles(consent, Optional.empty()));
+        return loader;
+    }
+
+    /**
+     * Resolves the requested time into a revision. If none is proven, the failure advises the nearest proven revisions, or a retry if the store has
+     * failed and may have the proof.
+     */
+    private PointInTime resolve(BackupReader backup, Optional<ChangeSource.Confirmed> serving, RestoreCommandLine again)
+            throws IOException, CommandFailed {
+        try {
+            return backup.resolve(
+                    request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
+        } catch (CommandFailed e) {
+            throw hasStoreFault() ? new CommandFailed(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again)) : e;
+        }
+    }
+
+    /**
+     * Searches for deleted files of the backup, so that older data is not mistaken for the latest. The search is skipped if the operator confirms the
+     * plan or accepts the loss.
+     */
+    private List<InventoryEntry.LostFilesCheck> lostFiles(RestoreConsent consent, Optional<SnapshotRepository> own) {
+        if (!request.wantsLatest() || request.call().asOf().isPresent() || consent.accept(DataLoss.Need.CONFIRMATION)) {
+            return List.of();
+        }
+        return ports.stores().searchLostFiles(request.location(), own, ports.operator()::warn).stream()
+                .map(InventoryEntry.LostFilesCheck::new)
+                .toList();
+    }
+
+    private Optional<RestoreSource> fileAt(BackupUrl url) throws IOException, CommandFailed {
+        Optional<SnapshotStore> parent = url.parent();
+        if (parent.isEmpty()) {
+            return Optional.empty();
+        }
+        String last = Objects.requireNonNull(
+                        URI.create("file:///" + url.lastPart()).getPath())
+                .substring(1);
+        for (String name : List.of(last, last + DATA)) {
+            if (parent.get().has(name)) {
+                if (!request.call().until().isLatest()) {
+                    throw new CommandFailed(
+                            ExitCode.CONFIGURATION,
+                            "--at and --revision cannot be used, because " + url.url()
+                                    + " is one snapshot. Name its group instead: the URL without /CLUSTER/TIME");
+                }
+                return Optional.of(RestoreSource.file(
+                        url.url().toString(),
+                        ports.machine().now(),
+                        () -> parent.get().open(name)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Finds data by the path of a database, an instance's id, a snapshot's id, or the name of a file. */
+    private RestoreSource named(NodeDataFinder nodes) throws CommandFailed, IOException {
+        String name = request.call().source();
+        Optional<RestoreSource> onNode = nodes.find(name);
+        if (onNode.isPresent()) {
+            return onNode.get();
+        }
+        boolean isFile = Files.exists(Path.of(name));
+        Optional<SnapshotId> id = SnapshotId.parse(name);
+        if (id.isPresent() && !isFile) {
+            return stored(id.get(), nodes.seen());
+        }
+        if (InstanceId.fromName(name).isPresent() && !isFile) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    whyNoDataOn(new InstanceId(name), nodes.seen().group()));
+        }
+        return file();
+    }
+
+    private Problem whyNoDataOn(InstanceId id, Group group) {
+        Fix latest = Fix.of(
+                request.call().verb() + " the newest data that exists",
+                request.call().withData(RestoreCommandLine.LATEST, PointInTime.LATEST).replacing(false));
+        return group.find(id)
+                .map(instance -> instance.state().terminal()
+                        ? new Problem(id + " is terminated", latest)
+                        : new Problem(
+                                "no etcd with data answers on " + id,
+                                Fix.on(id, "start it there, also if it hangs", ToolCommand.RESTART_ETCD)))
+                .orElse(new Problem(id + " is not an instance of group " + group.name(), latest));
+    }
+
+    /** Returns the stored snapshot with this id, or fails with the reason. A store may deliver a snapshot although it cannot list its snapshots. */
+    private RestoreSource stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
+        Optional<BackupReader> backup = ownBackup(seen);
+        Optional<Snapshot> found =
+                backup.isEmpty() ? Optional.empty() : backup.get().find(id);
+        if (found.isPresent() && !backup.orElseThrow().files().group().has(id.cluster())) {
+            ports.operator()
+                    .warn("Snapshot " + id + " is not of this cluster, but of one with another group.cluster-tag");
+        }
+        return found.map(it -> RestoreSource.stored(
+                        BackupInventoryBuilder.candidateOf(it),
+                        it,
+                        backup.orElseThrow().files()))
+                .orElseThrow(() -> new CommandFailed(
+                        ExitCode.CONFIGURATION,
+                        "there is no snapshot " + id,
+                        Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)));
+    }
+
+    private RestoreSource file() throws CommandFailed, IOException {
+        String name = request.call().source();
+        if (name.equals("-")) {
+            return RestoreSource.file("standard input", ports.machine().now(), ports.operator()::standardInput);
+        }
+        Path file = Path.of(name).toAbsolutePath();
+        requireReadable(file);
+        return RestoreSource.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+    }
+
+    private void requireReadable(Path file) throws CommandFailed {
+        if (Files.isDirectory(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    file + " is a directory. Name a snapshot in it, or the file member/snap/db of a data directory."
+                            + " For the snapshot.location of another group, name " + file.toUri());
+        }
+        if (Files.notExists(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "there is no file " + file,
+                    Fix.of("name a file, or list the snapshots", OwnCommand.LIST_SNAPSHOTS));
+        }
+        if (!Files.isReadable(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "user " + System.getProperty("user.name") + " cannot read " + file,
+                    Fix.of(
+                            "if the file exists, let your shell read it",
+                            new StdinRedirectedCommand(request.call(), file.toString())));
+        }
+    }
+}

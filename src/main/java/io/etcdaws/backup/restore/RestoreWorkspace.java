@@ -1,0 +1,115 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.model.Describe;
+import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Provides the directory in which one run fetches and tests data, and deletes it when closed. It is on etcd's disk, so that a rename puts the data in
+ * place.
+ */
+final class RestoreWorkspace implements Closeable {
+
+    /** This much space stays free for the logs of two etcd processes, and so that the etcd of this node can keep running. */
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
+    private record Kept(Optional<Snapshot> description, SnapshotFile file) {}
+
+    private final Path parent;
+    private Optional<Kept> kept = Optional.empty();
+    private Optional<ScratchDirectory> directory = Optional.empty();
+
+    RestoreWorkspace(Path parent) {
+        this.parent = parent;
+    }
+
+    Path file(String name) throws IOException {
+        if (directory.isEmpty()) {
+            directory = Optional.of(ScratchDirectory.in(DurableFiles.createDirectories(parent)));
+        }
+        return directory.get().path().resolve(name);
+    }
+
+    /** Returns the size of the largest database that fits. A restore needs two copies at a time. */
+    long room() throws IOException {
+        return (Files.getFileStore(file("")).getUsableSpace() - SPARE_BYTES) / 2;
+    }
+
+    /** Returns the free space that the restore of a database of this size needs. */
+    static long neededFor(long size) {
+        return 2 * size + SPARE_BYTES;
+    }
+
+    void requireRoom(String name, long size) throws IOException {
+        long missing = 2 * (size - room());
+        if (missing > 0) {
+            throw new IOException(name + " needs " + Describe.megabytes(missing + 999_999) + " more free space in "
+                    + parent.getParent()
+                    + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
+        }
+    }
+
+    /** Returns the path to unpack a snapshot to before the data is chosen. The snapshot that was kept there is forgotten. */
+    Path fileToKeep() throws IOException {
+        kept = Optional.empty();
+        return file("kept");
+    }
+
+    void keep(RestoreSource source, SnapshotFile unpacked) {
+        kept = Optional.of(new Kept(source.description(), unpacked));
+    }
+
+    /** Returns the kept file if it has the stored snapshot of this source, or empty otherwise. */
+    Optional<SnapshotFile> kept(RestoreSource source) {
+        return kept.filter(
+                        it -> it.description().isPresent() && it.description().equals(source.description()))
+                .map(Kept::file);
+    }
+
+    /** Hands the kept file over to the caller if it has the stored snapshot of this source. Any other kept file is deleted, to make room. */
+    Optional<SnapshotFile> takeKept(RestoreSource source) throws IOException {
+        Optional<SnapshotFile> same = kept(source);
+        Path file = fileToKeep();
+        if (same.isEmpty()) {
+            Files.deleteIfExists(file);
+        }
+        return same;
+    }
+
+    Path copy(Path file) throws IOException {
+        requireRoom(file.toString(), Files.size(file));
+        return Files.copy(file, file("copy"), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    Path copyTree(Path from, String name) throws IOException {
+        Path to = file(name);
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        return to;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (directory.isPresent()) {
+            directory.get().close();
+        }
+        try {
+            Files.deleteIfExists(parent);
+        } catch (DirectoryNotEmptyException e) {
+            // A restore is under way.
+        }
+    }
+}

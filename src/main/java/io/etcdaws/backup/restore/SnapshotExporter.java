@@ -1,0 +1,83 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.snapshot.SnapshotFile;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Exports data as a file for {@code etcdutl snapshot restore}. It chooses and fetches the data as a restore does.
+ *
+ * @param node where this node has its own data, which is only read
+ * @param scratch a directory on the same disk as the exported file, which the caller must delete
+ */
+public record SnapshotExporter(RestorePorts ports, EtcdTool tool, RestoreExecutor.Target node, RestoreExecutor.Request request, Path scratch) {
+
+    /** Holds a complete snapshot in the scratch directory, and the lines to show to the operator. */
+    public record Made(Path snapshot, long revision, List<String> lines) {
+
+        /** Moves the snapshot atomically to a file, which must not exist yet. */
+        public void moveTo(Path file) throws IOException {
+            Files.setPosixFilePermissions(snapshot, PosixFilePermissions.fromString("rw-------"));
+            DurableFiles.keep(snapshot, file);
+        }
+    }
+
+    public Made make() throws CommandFailed, IOException {
+        try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
+            DataDirectorySwap own = new DataDirectorySwap(node.dataDirectory(), node.present());
+            RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
+            RestoreSourceLoader loader = needsGroup(own)
+                    ? resolver.inGroup(
+                            new NodeDataFinder(
+                                    ports, tool, own, workspace, ports.aws().observe()),
+                            RestoreConsent.unattended(request.call()))
+                    : resolver.withoutGroup();
+            DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, node.policy());
+            return loader.use(preparer, (source, database) -> {
+                List<String> lines = new ArrayList<>(database.findings());
+                if (source.changes().isPresent()) {
+                    preparer.fitQuota(database, source, lines);
+                }
+                lines.addAll(loader.lines(database.data().version().revision()));
+                return finish(database, lines);
+            });
+        }
+    }
+
+    /**
+     * Returns whether the export must observe the group to get its data. That includes a database that etcd uses, which must be streamed because a
+     * copy could be torn.
+     */
+    private boolean needsGroup(DataDirectorySwap own) throws IOException {
+        String name = request.call().source();
+        Path file = Path.of(name).toAbsolutePath().normalize();
+        boolean isId =
+                SnapshotId.parse(name).isPresent() || InstanceId.fromName(name).isPresent();
+        return request.call().isLatest()
+                || (isId && request.location().isEmpty() && !Files.exists(file))
+                || (file.equals(own.presentDatabase()) && own.isInUse());
+    }
+
+    private Made finish(DataDirectoryPreparer.Database database, List<String> lines) throws IOException {
+        // Clients may have written while the snapshot began.
+        long revision = ChangeReplayer.revisionOf(database.file());
+        Path snapshot = ports.operator().progress("Computing the checksum").during(() -> {
+            SnapshotFile.addChecksum(database.file());
+            return Files.move(database.file(), scratch.resolve("snapshot"));
+        });
+        lines.add(0, "Data to export: " + database.data().at(revision));
+        return new Made(snapshot, revision, lines);
+    }
+}

@@ -1,0 +1,115 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** A finding is one entry of an {@link RestoreInventory}: data that exists, or a fact that affects the choice of data. */
+public sealed interface InventoryEntry
+        permits RestoreCandidate,
+                InventoryEntry.LostFilesCheck,
+                InventoryEntry.Continuation,
+                InventoryEntry.Flaw,
+                InventoryEntry.OtherKeys,
+                InventoryEntry.Differs,
+                InventoryEntry.Hidden,
+                InventoryEntry.Unexamined,
+                InventoryEntry.StoreFault,
+                InventoryEntry.Skipped,
+                InventoryEntry.Recorded,
+                InventoryEntry.Outsider,
+                InventoryEntry.Terminated {
+
+    /**
+     * Says how far the recorded changes lead from a snapshot.
+     *
+     * @param revision the last revision that the changes reach, or the snapshot's revision if no change follows it
+     * @param stop why they end there, although later changes were made
+     * @param losesRecorded whether those later changes were recorded, so that they may still be found or repaired
+     * @param suspect the marks that declare some of these revisions suspect
+     */
+    record Continuation(
+            RestoreCandidate snapshot,
+            long revision,
+            Optional<Instant> at,
+            Optional<String> stop,
+            boolean losesRecorded,
+            List<ChangeFileName> suspect)
+            implements InventoryEntry {
+        /** The snapshot with all of the changes, and with those before the first suspect one. */
+        Stream<RestoreCandidate> replays() {
+            return Stream.concat(
+                            Stream.of(snapshot.withChanges(revision, at)),
+                            suspect.stream().limit(1).map(it -> snapshot.withChanges(it.first() - 1, Optional.empty())))
+                    .filter(it -> it.version().revision() > snapshot.version().revision());
+        }
+    }
+
+    /** The candidate of this name cannot be used. If it is a snapshot, neither can a replay that begins with it. */
+    record Flaw(String name, Kind kind, Problem why) implements InventoryEntry {
+        public enum Kind {
+            /** The snapshot has a description, but no data. In a copy of a backup, the data can arrive hours later. */
+            MISSING,
+            /** The data is damaged. Other data with the same revision can replace it. */
+            DAMAGED,
+            /** The check of a database on this node could not run. Only its revision is known. */
+            UNCHECKED,
+            /** Fetching or using the data has failed. The cause may be this machine or the store, so no other data is tried. */
+            FAILED
+        }
+    }
+
+    /** The data of this name, which a node has, was found to differ from that of a majority. It is only used if it is named. */
+    record Differs(String name) implements InventoryEntry {}
+
+    /** The keys after the replay of this name do not match the recorded hash. */
+    record OtherKeys(String name) implements InventoryEntry {}
+
+    /**
+     * Stands for a snapshot of which only the name is known, or for all snapshots of a cluster that cannot be listed.
+     *
+     * @param why the reason, as the rest of a sentence that begins with "etcd-aws"
+     * @param isError whether a file is there, but cannot be read
+     * @param dataUrl the URL of the snapshot's data file, if it has one
+     */
+    record Hidden(ClusterId cluster, Optional<SnapshotId> id, String why, boolean isError, Optional<String> dataUrl)
+            implements InventoryEntry {
+        boolean mayBeLaterThan(DataStateVersion data, Optional<ClusterTag> tag) {
+            return id.map(it -> data.mayBeOlderThan(it, tag)).orElseGet(() -> data.mayBeOlderThan(cluster, tag));
+        }
+    }
+
+    /**
+     * A place that may hold any data could not be examined, such as a bucket that does not answer. {@code why} is the rest of a sentence that begins
+     * with "etcd-aws".
+     */
+    record Unexamined(String why) implements InventoryEntry {}
+
+    /** Holds the result of searching the bucket's versions for files that were deleted or overwritten. */
+    record LostFilesCheck(CheckResult<LostBackupFiles> result) implements InventoryEntry {}
+
+    /** The store has failed to deliver some of its files, so a later command may find better data. Other findings say what is missing. */
+    record StoreFault() implements InventoryEntry {}
+
+    /** Some data was skipped because it cannot be used, but it hides no newer data. */
+    record Skipped(String why) implements InventoryEntry {}
+
+    /** The recorded changes show that a cluster has had this revision. */
+    record Recorded(DataStateVersion version) implements InventoryEntry {}
+
+    /** A member exists at an address that AWS does not list in the group. {@code revision} is empty if the member reports none. */
+    record Outsider(ClusterId cluster, Address address, OptionalLong revision) implements InventoryEntry {}
+
+    /** EC2 reports so many instances of a cluster's members as terminated that it can never have a quorum again. */
+    record Terminated(ClusterId cluster) implements InventoryEntry {}
+}

@@ -1,0 +1,87 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import java.util.Optional;
+
+/**
+ * Says which losses the options of a command accept. No other rule reads the options.
+ *
+ * @param asks whether the operator sees the plan before anything is changed
+ * @param goesBack whether {@code --replace} is meant for a cluster that serves
+ */
+public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goesBack) {
+    /** Returns the consent of a command that has {@code --yes} and replaces no serving cluster. */
+    public static RestoreConsent unattended(RestoreCommandLine call) {
+        return new RestoreConsent(call, false, false);
+    }
+
+    /**
+     * Returns the consent of a command in the observed group. {@code --replace} means to go back in time only if the cluster serves, or if etcd has
+     * found that the data of a member is corrupt.
+     *
+     * @param wentBack whether an interrupted run of the same command went back in time. That run may have stopped the cluster
+     */
+    public static RestoreConsent in(Observation seen, RestoreCommandLine call, boolean asks, boolean wentBack) {
+        boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
+        boolean hasCluster = seen.clusters().serves() || NodeDataLossRules.hasCorruptMember(seen) || (wentBack && underWay);
+        return new RestoreConsent(call, asks, call.replace() && hasCluster);
+    }
+
+    public boolean accept(DataLoss.Need need) {
+        return switch (need) {
+            case NOTHING -> true;
+            case CONFIRMATION -> asks || call.acceptsLoss();
+            case SILENT_MAJORITY -> isExport() || accept(DataLoss.Need.HUNG_NODES);
+            case HUNG_NODES -> call.replace() || call.acceptsLoss();
+            case ACCEPTED_LOSS -> call.acceptsLoss();
+            case OTHER_DATA, USABLE_DATA -> false;
+        };
+    }
+
+    /** Returns whether the command is an export, which changes neither the group nor its data. */
+    boolean isExport() {
+        return call.exportTo().isPresent();
+    }
+
+    /** Returns whether the command gives up writes that no plan has shown, including those that the old cluster acknowledges during the restore. */
+    public boolean giveUpUnseenWrites() {
+        return call.replace() && (call.acceptsLoss() || wantOlderData());
+    }
+
+    /** Returns whether the command gives up the nodes whose data the plan could not read. */
+    boolean giveUpUnreadNodes() {
+        return call.replace();
+    }
+
+    /** Returns whether a restore continues although the old data of this node cannot be read. */
+    public boolean giveUpUnreadData() {
+        return call.acceptsLoss() || wantOlderData();
+    }
+
+    /** Returns whether the command asks for other data than the group's latest. */
+    public boolean wantOlderData() {
+        return !call.isLatest() || !call.until().isLatest() || goesBack;
+    }
+
+    /**
+     * Returns the command to advise for a later run. A plain {@code latest} loses {@code --replace}, which would go back in time if the cluster
+     * serves by then.
+     */
+    public RestoreCommandLine again() {
+        return call.replacing(call.replace() && wantOlderData());
+    }
+
+    /**
+     * Returns the command to advise in a group. It keeps {@code --replace} if a restore is under way on this node, because only that option can
+     * replace such a restore.
+     */
+    RestoreCommandLine again(Optional<Observation> group) {
+        boolean underWayHere = group.filter(seen -> seen.tag()
+                        .flatMap(ClusterTag::restore)
+                        .filter(it -> seen.isSelf(it.on()))
+                        .isPresent())
+                .isPresent();
+        return underWayHere ? call : again();
+    }
+}

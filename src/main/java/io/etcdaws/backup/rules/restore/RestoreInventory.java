@@ -1,0 +1,163 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Holds all that is known about the data of a group: what exists, and what could not be read. It may have many thousand findings. */
+public final class RestoreInventory {
+    private final Optional<String> location;
+    private final Optional<Observation> group;
+    private final List<InventoryEntry> findings;
+    private final Map<Class<?>, List<InventoryEntry>> byKind;
+
+    // By the name of the data. The first finding about it counts.
+    private final Map<String, InventoryEntry.Flaw> flaws = new HashMap<>();
+    private final Map<String, InventoryEntry.Continuation> continuations = new HashMap<>();
+
+    /** Creates an inventory. Among equal candidates, the one that comes first in {@code findings} is preferred. */
+    public RestoreInventory(Optional<String> location, Optional<Observation> group, List<InventoryEntry> findings) {
+        this.location = location;
+        this.group = group;
+        this.findings = List.copyOf(findings);
+        this.byKind = findings.stream().collect(Collectors.groupingBy(Object::getClass));
+        all(InventoryEntry.Flaw.class).forEach(it -> flaws.putIfAbsent(it.name(), it));
+        all(InventoryEntry.Continuation.class)
+                .forEach(it -> continuations.putIfAbsent(it.snapshot().name(), it));
+    }
+
+    /** Returns the URL of the backup, or empty if there is no backup. */
+    public Optional<String> location() {
+        return location;
+    }
+
+    /** Returns the observation of the group, or empty if the backup is read without its group. */
+    public Optional<Observation> group() {
+        return group;
+    }
+
+    public RestoreInventory with(InventoryEntry more) {
+        return with(List.of(more));
+    }
+
+    public RestoreInventory with(List<? extends InventoryEntry> more) {
+        return new RestoreInventory(
+                location, group, Stream.concat(findings.stream(), more.stream()).toList());
+    }
+
+    /** Returns this inventory with a snapshot whose description was rebuilt from its data, in place of the finding that hid the snapshot. */
+    public RestoreInventory withRecovered(RestoreCandidate snapshot) {
+        Predicate<InventoryEntry> isItsName = entry -> entry instanceof InventoryEntry.Hidden it
+                && it.id().map(SnapshotId::toString).equals(Optional.of(snapshot.name()));
+        return new RestoreInventory(
+                        location,
+                        group,
+                        findings.stream().filter(isItsName.negate()).toList())
+                .with(snapshot);
+    }
+
+    public <T extends InventoryEntry> Stream<T> all(Class<T> kind) {
+        return byKind.getOrDefault(kind, List.of()).stream().map(kind::cast);
+    }
+
+    Optional<ClusterTag> tag() {
+        return group.flatMap(Observation::tag);
+    }
+
+    /** Returns all data that was found, and the replays that are known to be possible. */
+    Stream<RestoreCandidate> candidates() {
+        return Stream.concat(
+                all(RestoreCandidate.class), all(InventoryEntry.Continuation.class).flatMap(InventoryEntry.Continuation::replays));
+    }
+
+    /** Returns why the data cannot be used, or empty if no flaw is known. */
+    Optional<InventoryEntry.Flaw> flawOf(RestoreCandidate data) {
+        return Optional.ofNullable(flaws.getOrDefault(data.name(), flaws.get(data.baseName())));
+    }
+
+    /** Returns whether the data may have wrong values, because its member differed from the majority. */
+    boolean isSuspect(RestoreCandidate data) {
+        return data.kind() == RestoreCandidate.Kind.SUSPECT || differs(data);
+    }
+
+    private boolean differs(RestoreCandidate data) {
+        return data.isOnNode()
+                && all(InventoryEntry.Differs.class).anyMatch(it -> it.name().equals(data.name()));
+    }
+
+    /** Returns how far the recorded changes lead from a snapshot, or from the snapshot of a replay. The result is empty if they were not read. */
+    Optional<InventoryEntry.Continuation> continuationOf(RestoreCandidate data) {
+        return Optional.ofNullable(continuations.get(data.baseName()));
+    }
+
+    /** Returns the snapshot that a replay begins with, or the data itself if it is no replay. */
+    RestoreCandidate baseOf(RestoreCandidate data) {
+        return continuationOf(data).map(InventoryEntry.Continuation::snapshot).orElse(data);
+    }
+
+    /** Returns the first reason why data may exist that is not among the candidates, as the rest of a sentence that begins with "etcd-aws". */
+    Optional<String> whyIncomplete() {
+        return Stream.concat(
+                        all(InventoryEntry.Unexamined.class).map(InventoryEntry.Unexamined::why),
+                        all(InventoryEntry.Hidden.class).map(InventoryEntry.Hidden::why))
+                .findFirst();
+    }
+
+    boolean hasStoreFault() {
+        return byKind.containsKey(InventoryEntry.StoreFault.class);
+    }
+
+    /** Returns whether the store or this machine has failed, so that a later command may find better data. */
+    boolean hasFault() {
+        return hasStoreFault()
+                || byKind.containsKey(InventoryEntry.Unexamined.class)
+                || flaws.values().stream().anyMatch(it -> it.kind() == InventoryEntry.Flaw.Kind.UNCHECKED);
+    }
+
+    public long highestRevision() {
+        return candidates().mapToLong(it -> it.version().revision()).max().orElse(0);
+    }
+
+    /** Returns the data that has the latest member lists of a cluster: its newest snapshot, and all its data on the nodes. */
+    public List<RestoreCandidate> listing(ClusterId cluster) {
+        List<RestoreCandidate> same =
+                all(RestoreCandidate.class).filter(it -> it.version().isOf(cluster)).toList();
+        Optional<RestoreCandidate> snapshot = same.stream()
+                .filter(RestoreCandidate::isStored)
+                .max(Comparator.comparingLong(it -> it.version().revision()));
+        return Stream.concat(snapshot.stream(), same.stream().filter(RestoreCandidate::isOnNode))
+                .toList();
+    }
+
+    /** Returns whether a node has later data than this snapshot, and shows its members. A snapshot after a restore lists only the first member. */
+    public boolean hasLaterMembersThan(RestoreCandidate data) {
+        return data.isStored()
+                && all(RestoreCandidate.class)
+                        .filter(it -> it.isOnNode() && !it.members().isEmpty())
+                        .filter(it -> data.version()
+                                .cluster()
+                                .filter(it.version()::isOf)
+                                .isPresent())
+                        .anyMatch(it -> it.version().revision() > data.version().revision());
+    }
+
+    /** Returns the group's most recent cluster among the candidates. Files and snapshots of other groups do not count. */
+    public Optional<ClusterId> newestCluster() {
+        return DataStateVersion.newestCluster(
+                candidates()
+                        .filter(it -> it.kind() != RestoreCandidate.Kind.GIVEN)
+                        .map(RestoreCandidate::version)
+                        .toList(),
+                tag());
+    }
+}

@@ -1,0 +1,260 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
+import io.etcdaws.backup.rules.restore.DataLoss.Need;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the refusal of a {@link RestoreSelection}. The refusal names all losses, because the command that it advises accepts them all. */
+record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanking ranking, DataLossRules lossRules) {
+
+    Optional<RestoreRefusal> find() {
+        Optional<RestoreRefusal> ambiguous = severalClusters();
+        if (ambiguous.isPresent()) {
+            return ambiguous;
+        }
+        RestoreConsent consent = ranking.intent().terms();
+        Stream<DataLoss> all = selection.chosen()
+                .map(it -> it.losses().stream())
+                .orElseGet(() -> Stream.concat(
+                        ranking.inventory().group().flatMap(NodeDataLossRules::silentMajority).stream(),
+                        whyNoneIsTaken().stream()));
+        List<DataLoss> objections = all.filter(it -> !consent.accept(it.need())).toList();
+        if (selection.chosen().isEmpty() && whyNoneIsTaken().isEmpty()) {
+            return Optional.of(objections.isEmpty() ? noSuchData() : refusal(objections));
+        }
+        return objections.isEmpty() ? Optional.empty() : Optional.of(refusal(objections));
+    }
+
+    private RestoreRefusal refusal(List<DataLoss> objections) {
+        // Data that is damaged also falls short of the moment, which is no second fault.
+        boolean isUnusable = objections.stream().anyMatch(it -> it.need() == Need.USABLE_DATA);
+        List<DataLoss> named = objections.stream()
+                .filter(it -> !isUnusable || it.need() != Need.OTHER_DATA)
+                .toList();
+        String mayArrive = ranking.inventory().group().isEmpty() && !isUnusable
+                ? ". If this backup is a copy, more files may still arrive"
+                : "";
+        Fix remedies = new Fix(named.stream()
+                .flatMap(it -> it.remedy().steps().stream())
+                .distinct()
+                .toList());
+        Optional<RestoreCandidate> best = selection.best();
+        String prefix = remedies.isEmpty() ? "" : "or ";
+        Fix advice = best.map(it -> offer(prefix, it)).orElse(Fix.NONE);
+        if (best.filter(this::isBestThatCanBeRead).isPresent()) {
+            advice = Fix.of(
+                    prefix + again().verb() + " the best data that can be read when you run this. At present, that is "
+                            + best.get(),
+                    again().acceptingLoss(true));
+        } else if (ranking.inventory().hasStoreFault() && best.stream().allMatch(this::mayBeOutdoneSoon)) {
+            advice = RestoreRefusal.toRepeat(again());
+            best = Optional.empty();
+        }
+        return new RestoreRefusal(
+                isUnusable ? RestoreRefusal.Cause.UNUSABLE : RestoreRefusal.Cause.LOSS,
+                new Problem(
+                        Wording.of(named.stream().map(DataLoss::text).collect(Collectors.joining(". Also, ")) + mayArrive)
+                                .plus(Unchanged.SENTENCE),
+                        remedies.then(advice)),
+                best);
+    }
+
+    private RestoreCommandLine again() {
+        return ranking.intent().terms().again(ranking.inventory().group());
+    }
+
+    /**
+     * Returns whether the advice should repeat the command with an accepted loss instead of naming this data. That command gives this data now, and
+     * other data may be better later: a fault may pass, or the node may lose writes. With {@code --replace}, the command could go back in time, so it
+     * is not advised.
+     */
+    private boolean isBestThatCanBeRead(RestoreCandidate data) {
+        if (!(ranking.intent() instanceof RestoreIntent.Latest)
+                || (again().isLatest() && again().replace())
+                || !(ranking.inventory().hasFault() || data.isOnNode())) {
+            return false;
+        }
+        RestoreConsent accepting = RestoreConsent.unattended(again().acceptingLoss(true));
+        return selection.chosen()
+                .filter(it ->
+                        it.data().equals(data) && it.losses().stream().allMatch(loss -> accepting.accept(loss.need())))
+                .isPresent();
+    }
+
+    /**
+     * Returns whether a working store may offer better data. A fault of the store affects neither data that only another node can restore, nor data
+     * that the operator has named.
+     */
+    private boolean mayBeOutdoneSoon(RestoreCandidate data) {
+        boolean isNamed = ranking.intent() instanceof RestoreIntent.Named && ranking.takes(data);
+        return data.kind() != Kind.OUT_OF_REACH && !isNamed;
+    }
+
+    private Fix offer(String prefix, RestoreCandidate data) {
+        RestoreCommandLine command = selection.commandFor(data);
+        String text = prefix + command.verb() + " " + data;
+        return data.kind() == Kind.OUT_OF_REACH
+                ? Fix.on(new InstanceId(data.name()), text, command)
+                : Fix.of(text, command);
+    }
+
+    /** Returns why the command can use no candidate, or an empty list if no data exists that it could mean. */
+    private List<DataLoss> whyNoneIsTaken() {
+        RestoreInventory inventory = ranking.inventory();
+        List<DataLoss> reasons = new ArrayList<>();
+        for (RestoreCandidate data : ranking.all()) {
+            Optional<InventoryEntry.Flaw> flaw = inventory.flawOf(data);
+            if (flaw.isPresent() && ranking.takes(data)) {
+                DataLoss loss = lossRules.lossOf(flaw.get());
+                reasons.add(loss.need() == Need.USABLE_DATA ? loss : foundNone(loss.text(), loss.remedy()));
+            } else if (reasons.isEmpty() && inventory.isSuspect(data)) {
+                reasons.add(new DataLoss(Need.OTHER_DATA, data + " is suspect, because " + data.whySuspect()));
+            } else if (reasons.isEmpty()
+                    && data.kind() == Kind.OUT_OF_REACH
+                    && !(ranking.intent() instanceof RestoreIntent.AtMoment)) {
+                reasons.add(new DataLoss(Need.OTHER_DATA, "this node cannot fetch " + data));
+            }
+        }
+        if (reasons.isEmpty() || inventory.hasStoreFault()) {
+            Fix toTry = inventory
+                    .all(InventoryEntry.Hidden.class)
+                    .findFirst()
+                    .map(lossRules::toTry)
+                    .orElse(Fix.NONE);
+            inventory.whyIncomplete().ifPresent(why -> reasons.add(foundNone("etcd-aws " + why, toTry)));
+        }
+        return reasons.stream().distinct().toList();
+    }
+
+    private DataLoss foundNone(String why, Fix remedy) {
+        return new DataLoss(
+                Need.OTHER_DATA,
+                "found no snapshot to " + ranking.intent().terms().call().verb() + ", because " + why,
+                remedy);
+    }
+
+    private RestoreRefusal noSuchData() {
+        RestoreInventory inventory = ranking.inventory();
+        PointInTime until = ranking.intent().until();
+        Fix list = Fix.of(
+                "list the snapshots",
+                inventory.group().isEmpty()
+                        ? OwnCommand.listSnapshotsFrom(inventory.location().orElseThrow())
+                        : OwnCommand.LIST_SNAPSHOTS);
+        Optional<DataStateVersion> oldest = inventory
+                .all(RestoreCandidate.class)
+                .filter(it -> it.kind() == Kind.SNAPSHOT
+                        && ranking.fitting().stream().limit(1).allMatch(it.version()::isOf))
+                .map(RestoreCandidate::version)
+                .min(Comparator.comparing(DataStateVersion::at));
+        boolean hasSnapshots = inventory.all(RestoreCandidate.class).anyMatch(RestoreCandidate::isStored);
+        Problem problem;
+        if (until.cluster().isPresent()
+                || (oldest.isEmpty() && !ranking.fitting().isEmpty() && hasSnapshots)) {
+            String why = until.time().isPresent()
+                    ? " served at that time, but none of its snapshots is that old"
+                    : " has no snapshot at or below revision "
+                            + until.revision().orElse(0);
+            problem = new Problem("cluster " + ranking.fitting().get(0) + why, list);
+        } else if (oldest.isPresent()) {
+            problem = Problem.of("no snapshot is that old: the oldest is from "
+                    + oldest.get().at() + ", and has revision " + oldest.get().revision());
+        } else {
+            problem = inventory.group().isEmpty()
+                    ? new Problem(
+                            "there is no snapshot to begin with at "
+                                    + inventory.location().orElseThrow(),
+                            list)
+                    : Problem.of(noDataInGroup());
+        }
+        return new RestoreRefusal(RestoreRefusal.Cause.NO_SUCH_DATA, problem, Optional.empty());
+    }
+
+    private String noDataInGroup() {
+        RestoreInventory inventory = ranking.inventory();
+        return "there is no data to restore: "
+                + (ranking.intent() instanceof RestoreIntent.Latest ? "no node has any, and " : "")
+                + inventory
+                        .location()
+                        .map(
+                                it -> it
+                                        + " is empty or missing. Check that location, and that it is mounted if it is a directory")
+                        .orElse("snapshot.location is not set. Set it, or name a file")
+                + inventory
+                        .all(InventoryEntry.Skipped.class)
+                        .map(it -> ". " + it.why())
+                        .collect(Collectors.joining());
+    }
+
+    /**
+     * Returns a refusal with one command for each cluster that the moment may mean, because only the operator can choose. The result is empty if the
+     * moment is unambiguous, or if none of the clusters has data to offer.
+     */
+    private Optional<RestoreRefusal> severalClusters() {
+        if (ranking.fitting().size() < 2) {
+            return Optional.empty();
+        }
+        PointInTime until = ranking.intent().until();
+        Fix fix = Fix.NONE;
+        for (ClusterId cluster : ranking.fitting()) {
+            fix = fix.then(until.exact() ? toRevisionOf(cluster) : toSnapshotOf(cluster));
+        }
+        String text = until.time()
+                        .map(time -> "more than one cluster may have served at " + time)
+                        .orElseGet(() -> "more than one cluster may have had revision "
+                                + until.revision().orElseThrow())
+                + ": " + ranking.fitting().stream().map(ClusterId::toString).collect(Collectors.joining(", "));
+        return fix.commands().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RestoreRefusal(
+                        RestoreRefusal.Cause.LOSS,
+                        new Problem(Wording.of(text).plus(Unchanged.SENTENCE), fix),
+                        Optional.empty()));
+    }
+
+    private Fix toRevisionOf(ClusterId cluster) {
+        long revision = ranking.intent().until().revision().orElseThrow();
+        PointInTime point = PointInTime.atRevision(revision, cluster);
+        return new RestoreCandidateRanking(RestoreIntent.at(point), ranking.inventory())
+                .snapshots().stream()
+                        .findFirst()
+                        .map(base -> Fix.of(
+                                "if you mean cluster " + cluster + ", whose snapshot before that revision is from "
+                                        + base.version().at() + ", run",
+                                selection.commandFor(point, base)))
+                        .orElseGet(() -> lacking(cluster, "at or below that revision"));
+    }
+
+    /** Returns the advice to restore a cluster's last snapshot before the time, or its first snapshot if the cluster came later. */
+    private Fix toSnapshotOf(ClusterId cluster) {
+        List<RestoreCandidate> nearest = cluster.equals(ranking.fitting().get(0))
+                ? ranking.snapshots()
+                : new RestoreCandidateRanking(RestoreIntent.at(PointInTime.endOf(cluster)), ranking.inventory())
+                        .snapshots().stream()
+                                .sorted(Comparator.comparingLong(
+                                        it -> it.version().revision()))
+                                .toList();
+        return nearest.stream()
+                .findFirst()
+                .map(it -> Fix.of(
+                        "if you mean cluster " + cluster + ", its nearest snapshot is " + it, selection.commandFor(it)))
+                .orElseGet(() -> lacking(cluster, "near that time"));
+    }
+
+    private static Fix lacking(ClusterId cluster, String where) {
+        return Fix.of("if you mean cluster " + cluster + ", the backup lacks a usable snapshot " + where);
+    }
+}

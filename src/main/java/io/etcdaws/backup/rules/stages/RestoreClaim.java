@@ -1,0 +1,38 @@
+package io.etcdaws.backup.rules.stages;
+
+import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.WantedData;
+import java.util.Optional;
+
+/**
+ * Holds what a restore writes about itself into the group's tag.
+ *
+ * @param limit the newest data that the nodes may give up
+ * @param recovery the details of an automatic recovery, or empty if an operator has begun the restore
+ */
+public record RestoreClaim(Optional<RevisionLimit> limit, Optional<WantedData> wanted, Optional<Recovery> recovery) {
+    /** Returns what an interrupted restore has written into the group's tag. */
+    public static RestoreClaim in(Observation seen) {
+        Optional<ClusterTag> tag = seen.tag();
+        return new RestoreClaim(
+                tag.flatMap(ClusterTag::limit),
+                tag.flatMap(ClusterTag::restore).flatMap(ClusterTag.PendingRestore::wanted),
+                tag.flatMap(ClusterTag::recovery));
+    }
+
+    public ClusterTag tag(ClusterId restored, boolean replace, Observation seen) {
+        return Restoring.tag(restored, seen, replace)
+                .withLimit(limit)
+                .withWanted(wanted)
+                .withRecovery(recovery);
+    }
+
+    RestoreClaim withoutLimit() {
+        return new RestoreClaim(Optional.empty(), wanted, recovery);
+    }
+}

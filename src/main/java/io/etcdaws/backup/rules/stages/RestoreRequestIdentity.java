@@ -1,0 +1,25 @@
+package io.etcdaws.backup.rules.stages;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Describes the data that a command asks for, in enough detail to recognize that command again.
+ *
+ * @param exact the source, with exact times
+ * @param typed the source with the times as the operator has typed them. "A minute ago" stays the same text
+ * @param fileWritten when the source was last modified, if it is a file that the restore does not change itself
+ */
+public record RestoreRequestIdentity(String exact, String typed, Optional<Instant> fileWritten) {
+    boolean repeats(RestoreRequestIdentity earlier) {
+        return exact.equals(earlier.exact) || typed.equals(earlier.typed);
+    }
+
+    boolean hasNewerFileThan(RestoreRequestIdentity earlier) {
+        return fileWritten.isPresent() && earlier.fileWritten.stream().allMatch(fileWritten.get()::isAfter);
+    }
+
+    boolean hasExactTimes() {
+        return typed.equals(exact);
+    }
+}
