@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.server.Metrics;
+import io.etcdaws.health.server.PrometheusMetrics;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.check.Condition;
@@ -48,7 +48,7 @@ class DocumentationTest {
     @Test
     void explainsEveryMetric() throws IOException {
         // A metric without a value is not shown.
-        Metrics metrics = new Metrics(InstantSource.system(), "1", new OpenConditions());
+        PrometheusMetrics metrics = new PrometheusMetrics(InstantSource.system(), "1", new OpenConditions());
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
         metrics.agreement(
                 new Agreement(Agreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));

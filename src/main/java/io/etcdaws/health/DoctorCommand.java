@@ -1,12 +1,12 @@
 package io.etcdaws.health;
 
 import io.etcdaws.backup.V2KeyDetector;
-import io.etcdaws.health.rules.Check;
-import io.etcdaws.health.rules.Checkup;
+import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.DataComparison;
+import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.health.rules.InstalledEtcdChecks;
-import io.etcdaws.health.rules.Upgrade;
+import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.EtcdTrial;
 import io.etcdaws.membership.compare.Comparer;
@@ -73,14 +73,14 @@ public final class DoctorCommand implements Query {
             HealthCollector.Health health =
                     HealthCollector.collect(HealthCollector.Purpose.DOCTOR, session, cluster.observe(), false);
             Observation seen = health.seen();
-            List<Check> checks = new ArrayList<>(withInstalledEtcd(health));
+            List<HealthCheckResult> checks = new ArrayList<>(withInstalledEtcd(health));
             compareData(seen, cluster).ifPresent(compared -> {
                 checks.removeIf(earlier -> earlier.name() == compared.name());
                 checks.add(compared);
             });
             boolean hasV2Keys = V2KeyDetector.exist(session, seen);
             if (hasV2Keys) {
-                checks.add(Check.warning(CheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
+                checks.add(HealthCheckResult.warning(CheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
             }
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
@@ -100,7 +100,7 @@ public final class DoctorCommand implements Query {
     }
 
     /** A proxy needs no etcd, and a container may not see it. */
-    private static List<Check> withInstalledEtcd(HealthCollector.Health health) {
+    private static List<HealthCheckResult> withInstalledEtcd(HealthCollector.Health health) {
         Optional<EtcdTrial> etcd = EtcdTrial.withInstalledEtcd();
         if (health.policy().role() != Policy.Role.MEMBER || etcd.isEmpty()) {
             return health.checks();
@@ -118,28 +118,28 @@ public final class DoctorCommand implements Query {
         }
     }
 
-    private static List<Check> checkUpgrade(EtcdVersion to, Observation seen, EtcdData data, boolean servesV2Keys) {
+    private static List<HealthCheckResult> checkUpgrade(EtcdVersion to, Observation seen, EtcdData data, boolean servesV2Keys) {
         boolean hasV2Keys = servesV2Keys;
-        Upgrade.Log log;
+        EtcdUpgradeChecks.Log log;
         try {
             hasV2Keys |= data.hasV2Keys();
-            log = data.replaysV2Requests() ? Upgrade.Log.WITH_V2_REQUESTS : Upgrade.Log.WITHOUT_V2_REQUESTS;
+            log = data.replaysV2Requests() ? EtcdUpgradeChecks.Log.WITH_V2_REQUESTS : EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS;
         } catch (IOException e) {
-            log = Upgrade.Log.UNREADABLE;
+            log = EtcdUpgradeChecks.Log.UNREADABLE;
         }
-        return Upgrade.to(to, seen, data.optionsOfEtcd(), hasV2Keys, log);
+        return EtcdUpgradeChecks.to(to, seen, data.optionsOfEtcd(), hasV2Keys, log);
     }
 
     /** Empty if there is nothing to compare. */
-    private static Optional<Check> compareData(Observation seen, ClusterAccess cluster) throws CredentialsException {
+    private static Optional<HealthCheckResult> compareData(Observation seen, ClusterAccess cluster) throws CredentialsException {
         Comparer comparer = cluster.comparer();
         return SeenCluster.in(seen)
                 .map(SeenCluster::view)
-                .filter(view -> ComparisonSchedule.hasPair(view) && DataComparison.isPossible(seen))
-                .map(view -> DataComparison.of(comparer.all(seen, view), view));
+                .filter(view -> ComparisonSchedule.hasPair(view) && SameDataCheck.isPossible(seen))
+                .map(view -> SameDataCheck.of(comparer.all(seen, view), view));
     }
 
-    public static Check failed(CommandFailed failure) {
+    public static HealthCheckResult failed(CommandFailed failure) {
         return switch (failure.exitCode()) {
             case METADATA ->
                 failed(
@@ -151,22 +151,22 @@ public final class DoctorCommand implements Query {
                         CheckName.GROUP,
                         failure,
                         Fix.of("attach the instance to its auto scaling group, or correct group.name"));
-            case AWS -> failed(CheckName.PERMISSIONS, failure, Checkup.FIX_FOR_AWS);
+            case AWS -> failed(CheckName.PERMISSIONS, failure, HealthChecks.FIX_FOR_AWS);
             default -> failed(CheckName.NODE, failure, Fix.of("read the logs", ToolCommand.BOTH_LOGS));
         };
     }
 
     /** A failure that knows its own fix keeps it. */
-    private static Check failed(CheckName name, Exception failure, Fix fix) {
+    private static HealthCheckResult failed(CheckName name, Exception failure, Fix fix) {
         return failure instanceof Problem.Source source
                         && !source.problem().fix().isEmpty()
-                ? Check.failed(name, source.problem())
-                : Check.failed(name, String.valueOf(failure.getMessage()), fix);
+                ? HealthCheckResult.failed(name, source.problem())
+                : HealthCheckResult.failed(name, String.valueOf(failure.getMessage()), fix);
     }
 
-    private static String text(List<Check> checks) {
+    private static String text(List<HealthCheckResult> checks) {
         StringBuilder text = new StringBuilder();
-        for (Check check : checks) {
+        for (HealthCheckResult check : checks) {
             String result = check.problem().map(Problem::toString).orElse(check.finding());
             String passed = check.problem().isEmpty() ? "ok    " : "warn  ";
             text.append((check.holds() ? passed : "FAIL  ") + check.name() + ": " + result.replace("\n", "\n      ")
@@ -181,7 +181,7 @@ public final class DoctorCommand implements Query {
             String finding,
             @Nullable String fix,
             @Nullable List<Fix.Shown> advice) {
-        static Line of(Check check) {
+        static Line of(HealthCheckResult check) {
             Optional<Fix> fix = check.problem().map(Problem::fix);
             return new Line(
                     check.name().toString(),
@@ -194,7 +194,7 @@ public final class DoctorCommand implements Query {
 
     private record Result(boolean ok, ClusterVerdict.Shown verdict, List<Line> checks) {}
 
-    public static Report report(ClusterVerdict ofMembers, List<Check> checks) {
+    public static Report report(ClusterVerdict ofMembers, List<HealthCheckResult> checks) {
         List<Line> lines = checks.stream().map(Line::of).toList();
         ClusterVerdict verdict = ofMembers.after(checks);
         return Report.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))

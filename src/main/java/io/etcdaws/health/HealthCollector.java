@@ -4,9 +4,9 @@ import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RecordingHealthReader;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.health.rules.Check;
-import io.etcdaws.health.rules.Checkup;
-import io.etcdaws.health.rules.PeriodicState;
+import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.HealthChecks;
+import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.Examiner;
 import io.etcdaws.membership.rules.Forming;
@@ -58,7 +58,7 @@ public record HealthCollector(
         ActorSystem<?> system,
         MaintenanceClient client,
         Function<URI, SnapshotStore> stores,
-        BackupFacts.RecordingSource recording) {
+        BackupHealthReader.RecordingSource recording) {
     public enum Purpose {
         /** It must answer fast, so it trusts what periodic mode knows about the recording. */
         STATUS,
@@ -67,9 +67,9 @@ public record HealthCollector(
         PAGE
     }
 
-    public record Health(Observation seen, Policy policy, Checkup.Facts facts) {
-        public List<Check> checks() {
-            return Checkup.of(seen, policy, facts);
+    public record Health(Observation seen, Policy policy, HealthChecks.Facts facts) {
+        public List<HealthCheckResult> checks() {
+            return HealthChecks.of(seen, policy, facts);
         }
     }
 
@@ -77,9 +77,9 @@ public record HealthCollector(
     public static Health collect(Purpose purpose, Session session, Observation observed, boolean fromOutside)
             throws CredentialsException {
         Settings settings = session.settings();
-        Optional<PeriodicStatus> periodic = fromOutside ? Optional.empty() : PeriodicStatus.fetch(settings);
-        PeriodicState state = periodic.map(it -> PeriodicState.running(it.open()))
-                .orElseGet(() -> fromOutside ? PeriodicState.NOT_USED : PeriodicStatus.withoutAnswer(settings));
+        Optional<PeriodicModeStatus> periodic = fromOutside ? Optional.empty() : PeriodicModeStatus.fetch(settings);
+        PeriodicModeState state = periodic.map(it -> PeriodicModeState.running(it.open()))
+                .orElseGet(() -> fromOutside ? PeriodicModeState.NOT_USED : PeriodicModeStatus.withoutAnswer(settings));
         ClusterAccess cluster = ClusterAccess.of(session);
         Observation seen = new Examiner(settings).addTo(withEarlierBackup(observed, session), settings.policy());
         RecordingHealthReader recording = new RecordingHealthReader(
@@ -110,7 +110,7 @@ public record HealthCollector(
                 : seen;
     }
 
-    public Health collect(Observation seen, PeriodicState periodic) throws CredentialsException {
+    public Health collect(Observation seen, PeriodicModeState periodic) throws CredentialsException {
         boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == Policy.Role.MEMBER;
         Duration patience = purpose == Purpose.STATUS
                 ? settings.etcd().probeTimeout()
@@ -153,7 +153,7 @@ public record HealthCollector(
         } finally {
             group.close();
         }
-        Checkup.Facts facts = new Checkup.Facts(
+        HealthChecks.Facts facts = new HealthChecks.Facts(
                 Instant.now(),
                 denied,
                 missingHooks,
@@ -166,7 +166,7 @@ public record HealthCollector(
                         .min(),
                 metrics.values().stream().anyMatch(MemberMetrics::isQuotaOff),
                 connectionsIn(answers),
-                new BackupFacts(settings, stores, recording, triesToWrite).of(seen),
+                new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
         return new Health(seen, settings.policy(), facts);
     }

@@ -57,11 +57,11 @@ public final class StatusCommand implements Query {
                 group.isEmpty() ? settings.haproxyDirectory().map(Haproxy::new) : Optional.empty();
         Terminal terminal = session.terminal();
         PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
-        Optional<EarlyRouting> early = haproxy.map(it -> new EarlyRouting(it, out));
+        Optional<EarlyRoutingPrinter> early = haproxy.map(it -> new EarlyRoutingPrinter(it, out));
         try {
             return report(session, group.isPresent(), haproxy);
         } finally {
-            early.ifPresent(EarlyRouting::end);
+            early.ifPresent(EarlyRoutingPrinter::end);
         }
     }
 

@@ -2,11 +2,11 @@ package io.etcdaws.health;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
-import io.etcdaws.health.page.Card;
-import io.etcdaws.health.rules.Check;
-import io.etcdaws.health.rules.Checkup;
+import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.server.Cards;
+import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code status} prints. What is unknown is a dash in the table, and is missing in JSON. */
-record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Optional<Routing> routing) {
+record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, Optional<Routing> routing) {
     private static final List<String> COLUMNS =
             List.of("NAME", "ZONE", "LIFECYCLE", "ROLE", "HEALTH", "VERSION", "DATABASE", "QUOTA", "LAG");
 
@@ -58,7 +58,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
                             Objects.toString(role, ""),
                             health,
                             Objects.toString(version, ""),
-                            databaseBytes == null ? "" : Card.size(databaseBytes, OptionalLong.empty()),
+                            databaseBytes == null ? "" : InstanceCard.size(databaseBytes, OptionalLong.empty()),
                             quotaPercent == null ? "" : quotaPercent + "%",
                             Objects.toString(lagEntries, ""))
                     .map(cell -> cell.isEmpty() ? "-" : cell)
@@ -109,14 +109,14 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
 
     /** The text lacks its first line if the verdict is already printed. */
     Report report(boolean verdictIsPrinted) {
-        List<Check> checks = new ArrayList<>(Checkup.of(seen, policy, facts));
-        routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(Check.failed(CheckName.PROXY, fault))));
+        List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, policy, facts));
+        routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(CheckName.PROXY, fault))));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
                 verdict.shown(),
                 seen.group().name(),
-                Cards.of(seen, facts.quota(), address -> Optional.empty()).stream()
+                InstanceCardBuilder.of(seen, facts.quota(), address -> Optional.empty()).stream()
                         .map(this::row)
                         .toList(),
                 backup(),
@@ -125,7 +125,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
                 routing.orElse(null),
-                Check.problemsIn(checks));
+                HealthCheckResult.problemsIn(checks));
         return Report.of(lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
                 .withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
     }
@@ -137,7 +137,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
         return Report.of(lines, Map.of("proxy", routing));
     }
 
-    private Row row(Card card) {
+    private Row row(InstanceCard card) {
         Optional<Serving> etcd = etcdOf(card).filter(Serving.class::isInstance).map(Serving.class::cast);
         Optional<Long> size = etcd.map(it -> it.database().size()).filter(bytes -> bytes > 0);
         boolean membersKnown =
@@ -156,7 +156,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
                 etcd.flatMap(this::lag).orElse(null));
     }
 
-    private Optional<PeerState> etcdOf(Card card) {
+    private Optional<PeerState> etcdOf(InstanceCard card) {
         Optional<InstanceId> instance = InstanceId.fromName(card.id());
         return instance.isPresent()
                 ? instance.flatMap(seen.group()::find).flatMap(seen::etcdOn)
@@ -172,7 +172,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts, Option
     }
 
     private ShownBackup backup() {
-        Checkup.Stored stored = facts.stored();
+        HealthChecks.Stored stored = facts.stored();
         Optional<RestorableRanges.Span> last = Stream.concat(
                         stored.recording().flatMap(RecordingHealth::restorable).flatMap(RestorableRanges::last).stream(),
                         stored

@@ -1,41 +1,41 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.health.page.Event.Topic;
-import io.etcdaws.health.page.Journal;
+import io.etcdaws.health.page.TimelineEvent.Topic;
+import io.etcdaws.health.page.RecentEvents;
 import java.time.Instant;
 import java.util.List;
 
 /** Sends the same messages to the terminal and the web page. Thread-safe. */
-record Reporter(Display terminal, Journal journal) {
+record Reporter(Display terminal, RecentEvents events) {
     void report(Topic topic, String text) {
         report(topic, text, "", List.of());
     }
 
     void report(Topic topic, String text, String rule, List<String> evidence) {
         terminal.print(text);
-        journal.add(Instant.now(), topic, text, rule, evidence);
+        events.add(Instant.now(), topic, text, rule, evidence);
     }
 
     /** Repeats a command that is carried out. */
     void echo(String command) {
         terminal.print("> " + command);
-        journal.add(Instant.now(), Topic.COMMAND, command);
+        events.add(Instant.now(), Topic.COMMAND, command);
     }
 
     void explain(String text) {
         terminal.print("== " + text);
-        journal.add(Instant.now(), Topic.STORY, text);
+        events.add(Instant.now(), Topic.STORY, text);
     }
 
     /** Shows the answer to a command. */
     void print(String title, List<String> lines) {
         terminal.print(lines);
-        journal.add(Instant.now(), Topic.ANSWER, title, "", lines);
+        events.add(Instant.now(), Topic.ANSWER, title, "", lines);
     }
 
     /** Says why a command was not carried out. */
     void refuse(String why) {
         terminal.remark(why);
-        journal.add(Instant.now(), Topic.ANSWER, why);
+        events.add(Instant.now(), Topic.ANSWER, why);
     }
 }

@@ -2,9 +2,9 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.health.page.Event.Topic;
-import io.etcdaws.health.page.Journal;
-import io.etcdaws.health.page.View;
+import io.etcdaws.health.page.TimelineEvent.Topic;
+import io.etcdaws.health.page.RecentEvents;
+import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.os.ActorSystems;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.sandbox.aws.Cloud;
@@ -82,7 +82,7 @@ public final class Sandbox {
         this.addresses = LoopbackNetwork.take();
 
         this.terminal = Display.of(out, script.isEmpty());
-        this.reporter = new Reporter(terminal, new Journal());
+        this.reporter = new Reporter(terminal, new RecentEvents());
         this.timeline = new SandboxTimeline(reporter, state);
         this.commands = new CommandQueue(reporter, script);
         ActorSystem<Void> system = ActorSystems.start("sandbox");
@@ -107,7 +107,7 @@ public final class Sandbox {
                 + options.nodes() + ", logs in " + work.directory();
         this.runner = new TypedCommandRunner(cloud, machines, network, reporter, greeting);
         this.client = new Client(system, machines::clientUrls);
-        LongFunction<View> views = after -> view.view(reporter.journal().after(after));
+        LongFunction<PageView> views = after -> view.view(reporter.events().after(after));
         this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
         if (script.isEmpty()) {
             commands.listen(System.in);

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.health.page.Event.Topic;
+import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.sandbox.machine.SandboxMachine;

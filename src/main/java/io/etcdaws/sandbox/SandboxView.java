@@ -1,12 +1,12 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.health.page.Card;
-import io.etcdaws.health.page.Card.Move;
-import io.etcdaws.health.page.Event;
-import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.page.InstanceCard.Move;
+import io.etcdaws.health.page.TimelineEvent;
+import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
-import io.etcdaws.health.page.View;
+import io.etcdaws.health.page.PageView;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.sandbox.machine.SandboxMachine;
@@ -28,7 +28,7 @@ final class SandboxView {
 
     private final long run = System.currentTimeMillis();
     private SandboxState state = SandboxState.EMPTY;
-    private Headline headline = Headline.NO_CLUSTER;
+    private PageHeadline headline = PageHeadline.NO_CLUSTER;
     private Instant since = Instant.now();
     private int voters;
 
@@ -39,21 +39,21 @@ final class SandboxView {
         boolean full = now.nodes().stream().anyMatch(NodeState::isFull);
         boolean problem = now.nodes().stream()
                 .anyMatch(node -> !node.status().conditions().isEmpty());
-        Headline next = Headline.of(voters, (int) now.serving(), now.desired(), full, problem);
+        PageHeadline next = PageHeadline.of(voters, (int) now.serving(), now.desired(), full, problem);
         if (!next.equals(headline)) {
             headline = next;
             since = Instant.now();
         }
     }
 
-    synchronized View view(List<Event> events) {
-        List<Card> cards = new ArrayList<>();
+    synchronized PageView view(List<TimelineEvent> events) {
+        List<InstanceCard> cards = new ArrayList<>();
         state.nodes().forEach(node -> cards.add(card(node)));
         state.strays().forEach(stray -> cards.add(card(stray)));
         String detail =
                 state.nodes().stream().flatMap(SandboxView::detail).findFirst().orElse("");
         long now = System.currentTimeMillis();
-        return new View(
+        return new PageView(
                 "etcd-aws sandbox",
                 run,
                 now,
@@ -113,9 +113,9 @@ final class SandboxView {
                         Fix.of("choose More, Resume etcd on its card, or type: resume " + number)));
     }
 
-    private Card card(NodeState node) {
+    private InstanceCard card(NodeState node) {
         String lifecycle = node.instance().lifecycle();
-        return new Card(
+        return new InstanceCard(
                 node.instance().id(),
                 node.name(),
                 node.instance().zone(),
@@ -129,9 +129,9 @@ final class SandboxView {
                 facts(node));
     }
 
-    private static Card card(MemberState stray) {
+    private static InstanceCard card(MemberState stray) {
         String health = "its instance is gone";
-        return new Card(stray.id(), stray.name(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
+        return new InstanceCard(stray.id(), stray.name(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
     }
 
     private String health(NodeState node) {
@@ -162,7 +162,7 @@ final class SandboxView {
         facts.put("Address", node.instance().address());
         node.etcdStatus().ifPresent(etcd -> {
             facts.put("etcd", etcd.version());
-            facts.put("Database", Card.size(etcd.dbSize(), OptionalLong.of(SandboxMachine.QUOTA_BYTES)));
+            facts.put("Database", InstanceCard.size(etcd.dbSize(), OptionalLong.of(SandboxMachine.QUOTA_BYTES)));
         });
         return facts;
     }

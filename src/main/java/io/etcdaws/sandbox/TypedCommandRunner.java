@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.health.page.Event.Topic;
+import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.sandbox.TypedCommand.Verb;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.Refusal;

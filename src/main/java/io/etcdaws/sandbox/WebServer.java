@@ -1,13 +1,13 @@
 package io.etcdaws.sandbox;
 
-import static io.etcdaws.health.page.Responses.text;
+import static io.etcdaws.health.page.PageResponses.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.health.page.Responses;
-import io.etcdaws.health.page.View;
+import io.etcdaws.health.page.PageResponses;
+import io.etcdaws.health.page.PageView;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import java.io.IOException;
 import java.net.URI;
@@ -36,7 +36,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 record WebServer(
         ActorSystem<?> system,
-        LongFunction<View> views,
+        LongFunction<PageView> views,
         Supplier<SandboxState> state,
         Client client,
         Consumer<String> commands) {
@@ -91,7 +91,7 @@ record WebServer(
                     : completedFuture(text(403, "only the page itself can send commands"));
         }
         request.discardEntityBytes(system);
-        return completedFuture(name.equals("view.json") ? view(View.after(request)) : file(name));
+        return completedFuture(name.equals("view.json") ? view(PageView.after(request)) : file(name));
     }
 
     private HttpResponse command(String line) {
@@ -101,8 +101,8 @@ record WebServer(
 
     private static HttpResponse file(String name) {
         return OWN_FILES.contains(name)
-                ? Responses.file(WebServer.class, name)
-                : Responses.file(name).orElseGet(() -> text(404, "not found"));
+                ? PageResponses.file(WebServer.class, name)
+                : PageResponses.file(name).orElseGet(() -> text(404, "not found"));
     }
 
     private HttpResponse view(long after) {
@@ -116,7 +116,7 @@ record WebServer(
         sandbox.add("client", new Gson().toJsonTree(client.recent()));
         JsonObject view = views.apply(after).toJson();
         view.add("sandbox", sandbox);
-        return Responses.json(200, view.toString());
+        return PageResponses.json(200, view.toString());
     }
 
     private JsonArray idsOf(Predicate<NodeState> wanted) {

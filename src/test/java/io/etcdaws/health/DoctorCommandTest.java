@@ -9,7 +9,7 @@ import com.google.gson.JsonParser;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -44,7 +44,7 @@ class DoctorCommandTest {
         "ETCD_REFUSED, node, read the logs"
     })
     void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
-        List<Check> checks = List.of(DoctorCommand.failed(new CommandFailed(code, "no answer")));
+        List<HealthCheckResult> checks = List.of(DoctorCommand.failed(new CommandFailed(code, "no answer")));
 
         JsonObject told = JsonParser.parseString(
                         DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON))
@@ -76,7 +76,7 @@ class DoctorCommandTest {
                         kit.system(), Defaults.AWS.build(), location, "us-east-1", Optional.of(server.url()))) {
             Report report = DoctorCommand.report(
                     ClusterVerdict.of(3, 3, 3, false),
-                    BackupFacts.checkVersioning(location, store).stream().toList());
+                    BackupHealthReader.checkVersioning(location, store).stream().toList());
             assertTrue(report.text().startsWith(said), report.text());
             assertEquals(ExitCode.DONE, report.exitCode());
         } finally {

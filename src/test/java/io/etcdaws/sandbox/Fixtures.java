@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.health.page.Journal;
+import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.sandbox.machine.SandboxException;
@@ -24,7 +24,7 @@ public final class Fixtures {
 
     static Reporter reporter() {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        return new Reporter(new Display(nowhere, true, true, Optional::empty), new Journal());
+        return new Reporter(new Display(nowhere, true, true, Optional::empty), new RecentEvents());
     }
 
     /** The message with which an action fails. */

@@ -10,7 +10,7 @@ import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.health.page.Event;
+import io.etcdaws.health.page.TimelineEvent;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SandboxTimelineTest {
     private final Reporter reporter = reporter();
     private SandboxTimeline timeline = new SandboxTimeline(reporter, converged());
-    private List<Event> events = List.of();
+    private List<TimelineEvent> events = List.of();
 
     @BeforeEach
     void converge() {
@@ -28,10 +28,10 @@ class SandboxTimelineTest {
     }
 
     private List<String> follow(SandboxState state) {
-        int known = reporter.journal().after(0).size();
+        int known = reporter.events().after(0).size();
         timeline.follow(state);
-        events = reporter.journal().after(known);
-        return events.stream().map(Event::text).toList();
+        events = reporter.events().after(known);
+        return events.stream().map(TimelineEvent::text).toList();
     }
 
     @Test

@@ -7,8 +7,8 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.health.page.Card;
-import io.etcdaws.health.page.View;
+import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.page.PageView;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ class SandboxViewTest {
 
     @Test
     void saysHowTheClusterIsAndWhatItDoes() {
-        View shown = after(waiting(EtcdState.HANGS, "wait for node 3"));
+        PageView shown = after(waiting(EtcdState.HANGS, "wait for node 3"));
         assertEquals(
                 "Degraded: 2 of 3 voters healthy, none can fail",
                 shown.headline().text());
@@ -35,7 +35,7 @@ class SandboxViewTest {
     @Test
     void remembersTheVotersWhileNoNodeAnswers() {
         after(converged());
-        View shown = after(group(down(1), down(2), down(3)));
+        PageView shown = after(group(down(1), down(2), down(3)));
         assertEquals("No quorum: etcd needs 2 of its 3 voters", shown.headline().text());
         assertEquals("unknown role", shown.cards().get(0).role());
         assertEquals(List.of(), shown.problems(), "their disks are intact");
@@ -46,12 +46,12 @@ class SandboxViewTest {
 
     @Test
     void showsAMemberWithoutItsInstance() {
-        Card card = after(alone()).cards().get(2);
+        InstanceCard card = after(alone()).cards().get(2);
         assertEquals("i-00000003", card.name());
         assertEquals("", card.zone());
     }
 
-    private View after(SandboxState state) {
+    private PageView after(SandboxState state) {
         view.follow(state);
         return view.view(List.of());
     }

@@ -3,7 +3,7 @@ package io.etcdaws.sandbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.RawHttp;
-import io.etcdaws.health.page.View;
+import io.etcdaws.health.page.PageView;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ class WebServerTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
 
     private final List<String> commands = new ArrayList<>();
-    private final View view = new SandboxView().view(List.of());
+    private final PageView view = new SandboxView().view(List.of());
     private final Client client = new Client(KIT.system(), List::of);
     private final WebServer server =
             new WebServer(KIT.system(), after -> view, () -> SandboxState.EMPTY, client, commands::add);

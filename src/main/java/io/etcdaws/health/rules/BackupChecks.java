@@ -3,8 +3,8 @@ package io.etcdaws.health.rules;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
-import io.etcdaws.health.rules.Checkup.Facts;
-import io.etcdaws.health.rules.Checkup.Stored;
+import io.etcdaws.health.rules.HealthChecks.Facts;
+import io.etcdaws.health.rules.HealthChecks.Stored;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy;
@@ -17,7 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Checks the snapshots, the recorded changes and the restore drill. */
-record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist list) {
+record BackupChecks(Observation seen, Facts facts, Policy.Role role, HealthCheckList list) {
     private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
 
     void checkBackups() {
@@ -25,8 +25,8 @@ record BackupChecks(Observation seen, Facts facts, Policy.Role role, Checklist l
         if (!stored.isKnownTo(role)) {
             for (CheckName name : List.of(CheckName.SNAPSHOTS, CheckName.CHANGES, CheckName.RESTORE_DRILL)) {
                 list.add(stored.problem()
-                        .map(why -> Check.failed(name, "cannot check the backup: " + why, toUseTheStore()))
-                        .orElseGet(() -> Check.warning(
+                        .map(why -> HealthCheckResult.failed(name, "cannot check the backup: " + why, toUseTheStore()))
+                        .orElseGet(() -> HealthCheckResult.warning(
                                 name,
                                 "this machine does not know where the backup is",
                                 Fix.of("set ETCD_AWS_SNAPSHOT_LOCATION as on the members"))));

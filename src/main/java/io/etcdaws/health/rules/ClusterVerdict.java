@@ -150,9 +150,9 @@ public record ClusterVerdict(Level level, String state, String detail) {
     }
 
     /** The final verdict. */
-    public ClusterVerdict after(List<Check> checks) {
+    public ClusterVerdict after(List<HealthCheckResult> checks) {
         return after(
-                !checks.stream().allMatch(Check::holds),
+                !checks.stream().allMatch(HealthCheckResult::holds),
                 checks.stream().anyMatch(it -> it.problem().isPresent()));
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.maintenance.rules.Defragmentation;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.advice.MissingQuorum;
@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checks the members, their versions and their databases. */
-record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) {
+record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList list) {
     /** From these releases on, etcd flushes the rename of a defragmentation, and an empty {@code range_end} means one key. */
     private static final Map<EtcdVersion, Integer> FIXED =
             Map.of(new EtcdVersion(3, 5), 37, new EtcdVersion(3, 6), 18, new EtcdVersion(3, 7), 5);
@@ -60,7 +60,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
         list.end(CheckName.NODES, "etcd on each node answers this one, and is connected to the others");
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
         if (seen.clusters().kind() == FoundClusters.Kind.NOTHING && restore.isPresent()) {
-            list.add(Check.failed(CheckName.CLUSTER, restore.get().problem()));
+            list.add(HealthCheckResult.failed(CheckName.CLUSTER, restore.get().problem()));
         } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
             UnreadableMembers.in(seen)
                     .ifPresentOrElse(
@@ -73,7 +73,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
         ClusterVerdict verdict = ClusterVerdict.of(seen);
         reportVoters(verdict);
         if (verdict.level() == ClusterVerdict.Level.DOWN) {
-            list.end(Check.failed(
+            list.end(HealthCheckResult.failed(
                     CheckName.CLUSTER,
                     "the cluster accepts no writes, as far as this machine can see",
                     Fix.of("correct the other problems first")));
@@ -169,7 +169,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
             list.fail(CheckName.CLUSTER, "not all members are healthy voters", toCompleteMembers());
         } else if (verdict.level() == ClusterVerdict.Level.WARNING
                 && seen.group().desiredInstances() == 1) {
-            list.add(Check.warning(
+            list.add(HealthCheckResult.warning(
                     CheckName.CLUSTER,
                     "the cluster stops if one instance fails",
                     Fix.of("give the group three instances")));
@@ -231,7 +231,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, Checklist list) 
         String size = "it has " + largest / 1_000_000 + " MB";
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
         if (largest > 0 && facts.quota().isEmpty() && !facts.isQuotaOff()) {
-            list.add(Check.warning(
+            list.add(HealthCheckResult.warning(
                     CheckName.DATABASE,
                     size + ", and may be nearly full: no member reports its quota",
                     Fix.of("let this machine read /metrics of etcd, or run this on a member")));

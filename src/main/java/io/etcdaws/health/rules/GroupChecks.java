@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -11,7 +11,7 @@ import io.etcdaws.model.aws.Transition;
 import io.etcdaws.model.check.CheckName;
 
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
-record GroupChecks(Observation seen, Facts facts, boolean isMember, Checklist list) {
+record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckList list) {
     void checkAws() {
         list.end(
                 CheckName.METADATA,
@@ -34,7 +34,7 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, Checklist li
                 .ifPresentOrElse(missing -> missing.forEach(this::missingHook), () -> list.add(unknownHooks()));
         list.end(CheckName.GROUP, group.name() + " has its lifecycle hooks, and all the instances that it should have");
         if (isMember) {
-            facts.denied().ifPresent(why -> list.fail(CheckName.PERMISSIONS, why, Checkup.FIX_FOR_AWS));
+            facts.denied().ifPresent(why -> list.fail(CheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS));
             list.end(CheckName.PERMISSIONS, "AWS allowed all tested calls");
         }
         if (group.clusterTag().isEmpty()) {
@@ -46,11 +46,11 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, Checklist li
         list.end(CheckName.TAG, "the group's tag names its cluster");
     }
 
-    private Check unknownHooks() {
+    private HealthCheckResult unknownHooks() {
         String finding = "cannot tell whether " + seen.group().name() + " has its lifecycle hooks";
         return isMember
-                ? Check.failed(CheckName.GROUP, finding, Fix.of("correct the other problems first"))
-                : Check.warning(
+                ? HealthCheckResult.failed(CheckName.GROUP, finding, Fix.of("correct the other problems first"))
+                : HealthCheckResult.warning(
                         CheckName.GROUP,
                         finding,
                         Fix.of("ask a member. This check requires autoscaling:DescribeLifecycleHooks"));

@@ -21,12 +21,12 @@ import java.util.Optional;
 public record InstalledEtcdChecks(
         Observation seen, String program, Optional<String> version, Optional<Problem> missingTool) {
     /** The findings take the place of a check of the versions that has passed. */
-    public List<Check> addTo(List<Check> checks) {
-        List<Check> found = new ArrayList<>();
+    public List<HealthCheckResult> addTo(List<HealthCheckResult> checks) {
+        List<HealthCheckResult> found = new ArrayList<>();
         checkVersion().ifPresent(found::add);
-        missingTool.ifPresent(it -> found.add(Check.warning(CheckName.VERSIONS, it.text(), it.fix())));
-        List<Check> all = new ArrayList<>(checks);
-        int at = checks.stream().map(Check::name).toList().lastIndexOf(CheckName.VERSIONS);
+        missingTool.ifPresent(it -> found.add(HealthCheckResult.warning(CheckName.VERSIONS, it.text(), it.fix())));
+        List<HealthCheckResult> all = new ArrayList<>(checks);
+        int at = checks.stream().map(HealthCheckResult::name).toList().lastIndexOf(CheckName.VERSIONS);
         all.addAll(at + 1, found);
         if (!found.isEmpty()) {
             all.removeIf(it -> it.name() == CheckName.VERSIONS && it.problem().isEmpty());
@@ -34,7 +34,7 @@ public record InstalledEtcdChecks(
         return all;
     }
 
-    private Optional<Check> checkVersion() {
+    private Optional<HealthCheckResult> checkVersion() {
         Optional<Serving> member = seen.peers(Serving.class)
                 .filter(it ->
                         it.reportsClusterVersion() && seen.clusters().ids().contains(it.cluster()))
@@ -44,14 +44,14 @@ public record InstalledEtcdChecks(
         }
         return serves()
                 ? Optional.empty()
-                : Optional.of(Check.failed(
+                : Optional.of(HealthCheckResult.failed(
                         CheckName.VERSIONS,
                         program + " does not tell its version",
                         Fix.of("install etcd again, for the processor of this machine")));
     }
 
     /** etcd runs in a cluster of its own minor version, or of the one before. */
-    private Optional<Check> compare(String installed, Serving member) {
+    private Optional<HealthCheckResult> compare(String installed, Serving member) {
         EtcdVersion own = EtcdVersion.parse(installed);
         EtcdVersion cluster = EtcdVersion.parse(member.clusterVersion());
         if (own.atLeast(cluster.major(), cluster.minor()) && cluster.isNextTo(own)) {
@@ -66,8 +66,8 @@ public record InstalledEtcdChecks(
         // An etcd that serves may come from elsewhere, such as a container.
         return Optional.of(
                 serves()
-                        ? Check.warning(CheckName.VERSIONS, finding, fix)
-                        : Check.failed(CheckName.VERSIONS, finding, fix));
+                        ? HealthCheckResult.warning(CheckName.VERSIONS, finding, fix)
+                        : HealthCheckResult.failed(CheckName.VERSIONS, finding, fix));
     }
 
     private boolean serves() {

@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.Conditions;
 import io.etcdaws.membership.rules.OwnData;
 import io.etcdaws.model.DataDirectory;
@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Checks this machine's certificates, clock, disk and data. */
-record MachineChecks(Observation seen, Facts facts, Checklist list) {
+record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
     private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
     private static final double LEAST_DISK_FREE = 0.1;
     private static final double MOST_SLOW_WRITES = 0.01;

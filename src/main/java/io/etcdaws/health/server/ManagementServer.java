@@ -1,12 +1,12 @@
 package io.etcdaws.health.server;
 
-import static io.etcdaws.health.page.Responses.json;
-import static io.etcdaws.health.page.Responses.text;
+import static io.etcdaws.health.page.PageResponses.json;
+import static io.etcdaws.health.page.PageResponses.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.health.page.Responses;
-import io.etcdaws.health.page.View;
+import io.etcdaws.health.page.PageResponses;
+import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.Json;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class ManagementServer {
     private static final Duration TIME_TO_STOP = Duration.ofSeconds(1);
 
     /** What the server shows. */
-    public record Pages(Liveness liveness, Readiness readiness, Metrics metrics, Status status) {}
+    public record Pages(LivenessCheck liveness, ReadinessCheck readiness, PrometheusMetrics metrics, NodeStatusTracker status) {}
 
     private final ActorSystem<?> system;
     private final Pages pages;
@@ -162,12 +162,12 @@ public final class ManagementServer {
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         String path = request.getUri().path();
         return switch (path) {
-            case VIEW -> completedFuture(json(200, pages.status().viewJson(View.after(request))));
+            case VIEW -> completedFuture(json(200, pages.status().viewJson(PageView.after(request))));
             case "/status" -> completedFuture(json(200, pages.status().toJson()));
             case "/metrics" -> pages.readiness().problems().thenApply(problems -> metrics(problems.isEmpty()));
             case "/health/live" -> completedFuture(health(pages.liveness().problems()));
             case "/health/ready" -> pages.readiness().problems().thenApply(ManagementServer::health);
-            default -> completedFuture(Responses.file(path.substring(1)).orElseGet(() -> text(404, NOT_FOUND)));
+            default -> completedFuture(PageResponses.file(path.substring(1)).orElseGet(() -> text(404, NOT_FOUND)));
         };
     }
 
@@ -181,7 +181,7 @@ public final class ManagementServer {
 
     private HttpResponse metrics(boolean ready) {
         boolean leads = pages.readiness().leads();
-        return Responses.of(200, METRICS, pages.metrics().text(ready, leads));
+        return PageResponses.of(200, METRICS, pages.metrics().text(ready, leads));
     }
 
     private static HttpResponse health(List<String> problems) {

@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
@@ -19,10 +19,10 @@ public final class PageChecks {
 
     /** Starts the checks, and does not wait for them. */
     public interface Starter {
-        CompletableFuture<List<Check>> start(Observation seen, Optional<RecordingHealth> recording);
+        CompletableFuture<List<HealthCheckResult>> start(Observation seen, Optional<RecordingHealth> recording);
     }
 
-    private record Attempt(Instant observedAt, Instant startedAt, CompletableFuture<List<Check>> result) {}
+    private record Attempt(Instant observedAt, Instant startedAt, CompletableFuture<List<HealthCheckResult>> result) {}
 
     private final Starter starter;
     private Optional<Attempt> latest = Optional.empty();
@@ -33,7 +33,7 @@ public final class PageChecks {
     }
 
     /** Empty while there is no recent result. */
-    Optional<List<Check>> of(Observation seen, Optional<RecordingHealth> recording, Instant now) {
+    Optional<List<HealthCheckResult>> of(Observation seen, Optional<RecordingHealth> recording, Instant now) {
         if (latest.stream()
                 .allMatch(it -> it.result().isDone()
                         && !it.observedAt().equals(seen.now())
@@ -47,8 +47,8 @@ public final class PageChecks {
                 .map(it -> it.result().join());
     }
 
-    private static List<Check> failed(Throwable failure) {
-        return List.of(Check.failed(
+    private static List<HealthCheckResult> failed(Throwable failure) {
+        return List.of(HealthCheckResult.failed(
                 CheckName.NODE,
                 "the checks could not run: " + failure.getMessage(),
                 Fix.of("run them yourself", OwnCommand.DOCTOR)));

@@ -12,7 +12,7 @@ import io.etcdaws.backup.commands.UndoCommand;
 import io.etcdaws.backup.commands.UsageCommand;
 import io.etcdaws.backup.commands.VerifyCommand;
 import io.etcdaws.health.DoctorCommand;
-import io.etcdaws.health.PeriodicStatus;
+import io.etcdaws.health.PeriodicModeStatus;
 import io.etcdaws.health.StatusCommand;
 import io.etcdaws.maintenance.DefragCommand;
 import io.etcdaws.maintenance.RestartEtcdCommand;
@@ -85,7 +85,7 @@ public final class Commands {
                                 Options.OUTPUT,
                                 Options.TIMEOUT)),
                 new SaveCommand(),
-                new ListCommand(settings -> PeriodicStatus.fetch(settings).flatMap(it -> it.health(settings))),
+                new ListCommand(settings -> PeriodicModeStatus.fetch(settings).flatMap(it -> it.health(settings))),
                 new InspectCommand(),
                 new VerifyCommand(),
                 new PruneCommand(),

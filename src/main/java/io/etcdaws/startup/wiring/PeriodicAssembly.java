@@ -11,13 +11,13 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.health.HealthCollector;
-import io.etcdaws.health.rules.PeriodicState;
-import io.etcdaws.health.server.Liveness;
+import io.etcdaws.health.rules.PeriodicModeState;
+import io.etcdaws.health.server.LivenessCheck;
 import io.etcdaws.health.server.ManagementServer;
-import io.etcdaws.health.server.Metrics;
-import io.etcdaws.health.server.OwnEtcd;
-import io.etcdaws.health.server.Readiness;
-import io.etcdaws.health.server.Status;
+import io.etcdaws.health.server.PrometheusMetrics;
+import io.etcdaws.health.server.LocalEtcdProber;
+import io.etcdaws.health.server.ReadinessCheck;
+import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.maintenance.DatabaseDirectory;
 import io.etcdaws.membership.Assembly;
 import io.etcdaws.membership.change.ChangeOutcome;
@@ -76,13 +76,13 @@ final class PeriodicAssembly implements Jobs.Reports {
     private final OpenConditions conditions = new OpenConditions();
     private final ActorRef<PeriodicMode.Command> mode;
     private final Jobs jobs;
-    private final Metrics metrics = new Metrics(clock, Version.read(), conditions);
-    private final Liveness liveness = new Liveness(clock, LONGEST_ROUND);
-    private final Status status;
+    private final PrometheusMetrics metrics = new PrometheusMetrics(clock, Version.read(), conditions);
+    private final LivenessCheck liveness = new LivenessCheck(clock, LONGEST_ROUND);
+    private final NodeStatusTracker status;
 
-    private final Readiness readiness;
+    private final ReadinessCheck readiness;
     private final SystemdNotifier systemd;
-    private volatile OwnEtcd etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
+    private volatile LocalEtcdProber etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
     private PeriodicAssembly(
             ActorRef<PeriodicMode.Command> mode,
@@ -91,7 +91,7 @@ final class PeriodicAssembly implements Jobs.Reports {
             Executor blocking) {
         this.mode = mode;
         this.jobs = new Jobs(settings.policy().role() == Role.MEMBER ? Jobs.ALL : Jobs.OF_PROXY);
-        this.status = new Status(clock, Version.read(), settings.policy().role(), conditions);
+        this.status = new NodeStatusTracker(clock, Version.read(), settings.policy().role(), conditions);
         this.readiness = readiness(settings, blocking);
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
     }
@@ -118,12 +118,12 @@ final class PeriodicAssembly implements Jobs.Reports {
         });
     }
 
-    private Readiness readiness(Settings settings, Executor blocking) {
+    private ReadinessCheck readiness(Settings settings, Executor blocking) {
         if (settings.policy().role() == Role.MEMBER) {
-            return Readiness.ofMember(clock, LONGEST_ROUND, self -> etcd.probe(self));
+            return ReadinessCheck.ofMember(clock, LONGEST_ROUND, self -> etcd.probe(self));
         }
         PeersFile file = FilesystemPeersFile.at(settings.peersFile().path());
-        return Readiness.ofProxy(
+        return ReadinessCheck.ofProxy(
                 clock,
                 LONGEST_ROUND,
                 () -> CompletableFuture.supplyAsync(() -> file.content().isPresent(), blocking));
@@ -183,7 +183,7 @@ final class PeriodicAssembly implements Jobs.Reports {
             return Threads.start(
                             "page-checks",
                             () -> collector
-                                    .collect(seen, PeriodicState.running(Optional.empty()))
+                                    .collect(seen, PeriodicModeState.running(Optional.empty()))
                                     .checks())
                     .result();
         });

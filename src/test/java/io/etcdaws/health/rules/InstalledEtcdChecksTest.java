@@ -16,15 +16,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class InstalledEtcdChecksTest {
-    private static final List<Check> PASSED = List.of(
-            Check.passed(CheckName.CLUSTER, "it has quorum"),
-            Check.passed(CheckName.VERSIONS, "etcd 3.6.18"),
-            Check.passed(CheckName.CLOCK, "it agrees"));
+    private static final List<HealthCheckResult> PASSED = List.of(
+            HealthCheckResult.passed(CheckName.CLUSTER, "it has quorum"),
+            HealthCheckResult.passed(CheckName.VERSIONS, "etcd 3.6.18"),
+            HealthCheckResult.passed(CheckName.CLOCK, "it agrees"));
 
     private Optional<Problem> missingTool = Optional.empty();
 
     /** An empty version cannot be read. */
-    private List<Check> checks(String installed, String ownEtcd, String others) {
+    private List<HealthCheckResult> checks(String installed, String ownEtcd, String others) {
         Scene scene = Scene.running("c").nodes("a leader " + others, "b voter " + others, "c " + ownEtcd);
         Optional<String> version = installed.isEmpty() ? Optional.empty() : Optional.of(installed);
         return new InstalledEtcdChecks(scene.observation(), "/usr/bin/etcd", version, missingTool).addTo(PASSED);
@@ -33,7 +33,7 @@ class InstalledEtcdChecksTest {
     @ParameterizedTest
     @CsvSource({"3.5.16, 3.6.18, 3.6", "3.7.5, 3.5.37, 3.5"})
     void namesBothVersionsIfThisEtcdCannotRunInTheCluster(String installed, String others, String cluster) {
-        List<Check> checks = checks(installed, "not-serving", "version " + others);
+        List<HealthCheckResult> checks = checks(installed, "not-serving", "version " + others);
 
         assertEquals(List.of(PASSED.get(0), checks.get(1), PASSED.get(2)), checks);
         assertFalse(checks.get(1).holds());
@@ -58,7 +58,7 @@ class InstalledEtcdChecksTest {
 
     @Test
     void onlyWarnsWhileAnotherEtcdServesHere() {
-        Check check = checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(1);
+        HealthCheckResult check = checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(1);
 
         assertTrue(check.holds() && check.problem().isPresent(), check::toString);
     }
@@ -73,7 +73,7 @@ class InstalledEtcdChecksTest {
     void aMissingEtcdutlIsAWarning() {
         missingTool = Etcdutl.missingBeside(Optional.of("3.6.18"));
 
-        Check check = checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
+        HealthCheckResult check = checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
 
         assertTrue(check.holds());
         assertEquals(missingTool, check.problem());

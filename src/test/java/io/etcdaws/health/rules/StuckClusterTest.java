@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** No check says to wait for what will never happen, and none advises worse data than there is. */
 class StuckClusterTest {
-    private PeriodicState periodic = PeriodicState.running(Optional.empty());
+    private PeriodicModeState periodic = PeriodicModeState.running(Optional.empty());
     private double diskFree = 0.5;
 
     private List<Problem> problems(Observation seen, Scene scene, CheckName... names) {
-        Checkup.Facts facts = new Checkup.Facts(
+        HealthChecks.Facts facts = new HealthChecks.Facts(
                 Scene.NOW,
                 Optional.empty(),
                 Optional.of(Map.of()),
@@ -41,9 +41,9 @@ class StuckClusterTest {
                 OptionalLong.empty(),
                 false,
                 Map.of(),
-                Checkup.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
+                HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodic);
-        return Check.problemsIn(Checkup.of(seen, scene.policy(), facts).stream()
+        return HealthCheckResult.problemsIn(HealthChecks.of(seen, scene.policy(), facts).stream()
                 .filter(it -> Set.of(names).contains(it.name()))
                 .toList());
     }
@@ -163,7 +163,7 @@ class StuckClusterTest {
                 .data("member 1 of c1");
         assertTrue(fix(scene, CheckName.CLUSTER).toString().startsWith("wait while a node joins"));
 
-        periodic = PeriodicState.NOT_USED;
+        periodic = PeriodicModeState.NOT_USED;
         assertEquals(
                 List.of(ToolCommand.START_PERIODIC_MODE),
                 fix(scene, CheckName.CLUSTER).commands());
@@ -217,8 +217,8 @@ class StuckClusterTest {
         Scene scene = Scene.running("a", "a leader version 2.3.8", "b voter version 2.3.8");
 
         assertEquals(Fix.NONE, fix(scene, CheckName.VERSIONS, CheckName.NODES));
-        assertFalse(DataComparison.isPossible(scene.observation()));
-        assertTrue(DataComparison.isPossible(
+        assertFalse(SameDataCheck.isPossible(scene.observation()));
+        assertTrue(SameDataCheck.isPossible(
                 Scene.running("a", "a leader", "b voter").observation()));
     }
 }

@@ -34,11 +34,11 @@ class ManagementServerTest {
     private static final InetSocketAddress ANY_PORT = InetSocketAddress.createUnresolved("127.0.0.1", 0);
 
     private final HandClock clock = new HandClock();
-    private final Liveness liveness = new Liveness(this::now, Duration.ofMinutes(5));
+    private final LivenessCheck liveness = new LivenessCheck(this::now, Duration.ofMinutes(5));
     private volatile PeerState etcd = serving(1);
-    private final Readiness readiness = Readiness.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
-    private final Metrics metrics = new Metrics(this::now, "1.2.3", new OpenConditions());
-    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, new OpenConditions());
+    private final ReadinessCheck readiness = ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
+    private final PrometheusMetrics metrics = new PrometheusMetrics(this::now, "1.2.3", new OpenConditions());
+    private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, new OpenConditions());
     private final ManagementServer server = start(ANY_PORT);
     private final RawHttp http = new RawHttp(server.address());
     private volatile boolean broken;

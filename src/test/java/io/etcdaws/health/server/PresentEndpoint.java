@@ -34,13 +34,13 @@ public final class PresentEndpoint {
     public static List<String> routes() {
         HandClock clock = new HandClock();
         Duration limit = Duration.ofMinutes(1);
-        Readiness readiness = Readiness.ofMember(clock, limit, self -> completedFuture(SampleRounds.serving(1)));
+        ReadinessCheck readiness = ReadinessCheck.ofMember(clock, limit, self -> completedFuture(SampleRounds.serving(1)));
         readiness.ended(SampleRounds.converged(SampleRounds.healthy()));
         Pages pages = new Pages(
-                new Liveness(clock, limit),
+                new LivenessCheck(clock, limit),
                 readiness,
-                new Metrics(clock, "1", new OpenConditions()),
-                new Status(clock, "1", Role.MEMBER, new OpenConditions()));
+                new PrometheusMetrics(clock, "1", new OpenConditions()),
+                new NodeStatusTracker(clock, "1", Role.MEMBER, new OpenConditions()));
         ActorTestKit kit = ActorTestKit.create();
         try {
             ManagementServer server = ManagementServer.start(
@@ -79,7 +79,7 @@ public final class PresentEndpoint {
     }
 
     public static List<String> metrics() {
-        Metrics metrics = new Metrics(new HandClock(), Specimens.TEXT, new OpenConditions());
+        PrometheusMetrics metrics = new PrometheusMetrics(new HandClock(), Specimens.TEXT, new OpenConditions());
         Specimens.of(Round.class).forEach(metrics::ended);
         Specimens.of(Audit.class).forEach(metrics::onChangeTried);
         Specimens.of(BackupStatus.class).forEach(metrics::backups);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.server.Cards;
+import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.membership.rules.advice.EtcdExit;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
@@ -119,7 +119,7 @@ class HandMadeMembersTest {
 
         assertEquals(
                 "etcd1",
-                Cards.of(scene.observation(), OptionalLong.empty(), any -> Optional.empty())
+                InstanceCardBuilder.of(scene.observation(), OptionalLong.empty(), any -> Optional.empty())
                         .get(0)
                         .facts()
                         .get("Member"));

@@ -8,11 +8,11 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.health.DoctorCommand;
-import io.etcdaws.health.page.View;
-import io.etcdaws.health.rules.Check;
-import io.etcdaws.health.rules.Checkup;
-import io.etcdaws.health.rules.Upgrade;
-import io.etcdaws.health.server.Status;
+import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.HealthChecks;
+import io.etcdaws.health.rules.EtcdUpgradeChecks;
+import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.logging.JsonLayout;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.report.PlanReport;
@@ -50,7 +50,7 @@ public final class PresentJson {
                 .forEach(plan -> json.shape.add("plan", plan.report().as(OutputFormat.JSON)));
         Specimens.of(Audit.class).forEach(audit -> json.shape.add("audit", audit.toJson()));
         Specimens.of(Snapshot.class).forEach(snapshot -> json.shape.add("snapshot-list", snapshot.toJson()));
-        Specimens.of(View.class)
+        Specimens.of(PageView.class)
                 .forEach(view -> json.shape.add("/view.json", view.toJson().toString()));
         json.addStatus();
         json.addDoctor();
@@ -66,7 +66,7 @@ public final class PresentJson {
         for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
             OpenConditions conditions = new OpenConditions();
             conditions.set("rounds", rounds.get(i % rounds.size()).conditions());
-            Status status = new Status(
+            NodeStatusTracker status = new NodeStatusTracker(
                     new HandClock(), Specimens.TEXT, List.of(Role.values()).get(i % Role.values().length), conditions);
             status.ended(rounds.get(i % rounds.size()));
             status.onChangeTried(audits.get(i % audits.size()));
@@ -79,9 +79,9 @@ public final class PresentJson {
 
     private void addDoctor() {
         Observation seen = Specimens.of(Observation.class).get(0);
-        Checkup.Facts facts = Specimens.of(Checkup.Facts.class).get(0);
-        List<Check> checks = new ArrayList<>(Checkup.of(seen, Defaults.POLICY.build(), facts));
-        checks.addAll(Upgrade.to(new EtcdVersion(3, 6), seen, Set.of(), false, Upgrade.Log.WITHOUT_V2_REQUESTS));
+        HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).get(0);
+        List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, Defaults.POLICY.build(), facts));
+        checks.addAll(EtcdUpgradeChecks.to(new EtcdVersion(3, 6), seen, Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
         for (ExitCode code : ExitCode.values()) {
             checks.add(DoctorCommand.failed(new CommandFailed(code, Specimens.TEXT)));
         }

@@ -3,8 +3,8 @@ package io.etcdaws.membership.rules.comparison;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.health.rules.Check;
-import io.etcdaws.health.rules.DataComparison;
+import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.etcd.MemberId;
@@ -44,7 +44,7 @@ class ComparisonTest {
             a=1 b=1 c=2v | false | not all voters could be compared
             """)
     void doctorNamesTheMemberAndPassesOnlyIfAllWereCompared(String hashes, boolean holds, String finding) {
-        Check check = DataComparison.of(
+        HealthCheckResult check = SameDataCheck.of(
                 Comparisons.of(hashes),
                 Scene.running("a", "a leader", "b voter", "c voter").view());
         assertEquals(holds, check.holds());

@@ -10,7 +10,7 @@ import java.util.List;
  * @param rule the rule behind it; empty if there is none
  * @param evidence what led to it, one fact per line
  */
-public record Event(long id, long at, Topic topic, String text, String rule, List<String> evidence) {
+public record TimelineEvent(long id, long at, Topic topic, String text, String rule, List<String> evidence) {
     public enum Topic {
         GROUP,
         ETCD,

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Finds what stands in the way of an upgrade of etcd to another minor version. */
-public final class Upgrade {
+public final class EtcdUpgradeChecks {
     /** What etcd on this node replays from its write-ahead log when it starts. */
     public enum Log {
         WITHOUT_V2_REQUESTS,
@@ -27,9 +27,9 @@ public final class Upgrade {
     private static final Map<EtcdVersion, Integer> READY = Map.of(new EtcdVersion(3, 5), 32, new EtcdVersion(3, 6), 11);
 
     private final EtcdVersion target;
-    private final List<Check> checks = new ArrayList<>();
+    private final List<HealthCheckResult> checks = new ArrayList<>();
 
-    private Upgrade(EtcdVersion target) {
+    private EtcdUpgradeChecks(EtcdVersion target) {
         this.target = target;
     }
 
@@ -39,8 +39,8 @@ public final class Upgrade {
      * @param options those that etcd on this node was started with; empty if they cannot be seen
      * @param v2Keys whether its data has keys of the v2 API
      */
-    public static List<Check> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys, Log log) {
-        Upgrade upgrade = new Upgrade(target);
+    public static List<HealthCheckResult> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys, Log log) {
+        EtcdUpgradeChecks upgrade = new EtcdUpgradeChecks(target);
         seen.etcdVersions().forEach(upgrade::checkVersion);
         upgrade.checkOptions(options);
         if (v2Keys && target.atLeast(3, 6)) {
@@ -53,7 +53,7 @@ public final class Upgrade {
         }
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(
-                    Check.passed(CheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
+                    HealthCheckResult.passed(CheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
         }
         return upgrade.checks;
     }
@@ -110,6 +110,6 @@ public final class Upgrade {
     }
 
     private void fail(String finding, String fix) {
-        checks.add(Check.failed(CheckName.UPGRADE, finding, Fix.of(fix)));
+        checks.add(HealthCheckResult.failed(CheckName.UPGRADE, finding, Fix.of(fix)));
     }
 }

@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /** Examines this node and its cluster, for {@code doctor}, {@code status} and the page. What is unknown is never ok. */
-public final class Checkup {
+public final class HealthChecks {
     /** A failure of AWS brings its own advice, and only some failures are about permissions. */
     public static final Fix FIX_FOR_AWS = Fix.of(
             "correct this. For the network, see docs/networks.md. For the permissions of a node, run",
@@ -56,7 +56,7 @@ public final class Checkup {
             boolean isQuotaOff,
             Map<MemberId, Set<MemberId>> connections,
             Stored stored,
-            PeriodicState periodic) {
+            PeriodicModeState periodic) {
         boolean wasDrilledWithin(Duration time) {
             return stored.lastDrill().filter(at -> at.plus(time).isAfter(now)).isPresent();
         }
@@ -78,7 +78,7 @@ public final class Checkup {
             Optional<Problem> unsafeNeighbor,
             Optional<LostBackupFiles> loss,
             Optional<RecordingHealth> recording,
-            Optional<Check> bucket,
+            Optional<HealthCheckResult> bucket,
             Optional<String> problem) {
         public static Stored unread(BackupStatus backups, Optional<String> problem) {
             return new Stored(
@@ -99,13 +99,13 @@ public final class Checkup {
         }
     }
 
-    private Checkup() {}
+    private HealthChecks() {}
 
     /** All checks, at least one line for each. Only a member checks its own machine. */
-    public static List<Check> of(Observation seen, Policy policy, Facts facts) {
+    public static List<HealthCheckResult> of(Observation seen, Policy policy, Facts facts) {
         boolean isMember = policy.role() == Policy.Role.MEMBER;
-        Checklist list =
-                new Checklist(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen, policy), facts);
+        HealthCheckList list =
+                new HealthCheckList(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen, policy), facts);
         EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
         MachineChecks machine = new MachineChecks(seen, facts, list);
         new GroupChecks(seen, facts, isMember, list).checkAws();

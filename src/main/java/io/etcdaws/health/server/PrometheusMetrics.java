@@ -46,12 +46,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The metrics for Prometheus. Gauges are computed from the last observation at each scrape. Thread-safe. */
-public final class Metrics implements RoundListener {
+public final class PrometheusMetrics implements RoundListener {
     private static final String PREFIX = "etcd_aws_";
     private static final List<String> RESULTS = List.of("converged", "acted", "waiting", "refused", "failed");
     private static final List<String> KINDS = MembershipChange.kinds();
     private static final List<String> OUTCOMES =
-            Stream.of(ChangeOutcome.Kind.values()).map(Metrics::lowerCase).toList();
+            Stream.of(ChangeOutcome.Kind.values()).map(PrometheusMetrics::lowerCase).toList();
     private static final List<String> SEEN =
             List.of("serving", "forming", "holds_data", "not_serving", "silent", "rejected");
 
@@ -80,7 +80,7 @@ public final class Metrics implements RoundListener {
     private volatile boolean ready;
     private volatile boolean leads;
 
-    public Metrics(InstantSource clock, String version, OpenConditions conditions) {
+    public PrometheusMetrics(InstantSource clock, String version, OpenConditions conditions) {
         this.conditions = conditions;
         this.clock = clock;
         this.convergedAt = clock.instant();
@@ -308,7 +308,7 @@ public final class Metrics implements RoundListener {
     }
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
-        Stream.of(Condition.Kind.values()).map(Metrics::lowerCase).forEach(kind -> gauge.call(valueOf(kind), kind));
+        Stream.of(Condition.Kind.values()).map(PrometheusMetrics::lowerCase).forEach(kind -> gauge.call(valueOf(kind), kind));
     }
 
     /** A metric of its own, because an alert on all conditions would otherwise fire twice. */

@@ -40,10 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MetricsTest {
+class PrometheusMetricsTest {
     private final HandClock clock = new HandClock();
     private final OpenConditions conditions = new OpenConditions();
-    private final Metrics metrics = new Metrics(clock, "1.2.3", conditions);
+    private final PrometheusMetrics metrics = new PrometheusMetrics(clock, "1.2.3", conditions);
 
     @Test
     void showsHowFarTheBackupIsBehindAndItsLastSpan() {

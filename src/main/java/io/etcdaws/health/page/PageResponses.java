@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The HTTP responses of a node and of the sandbox. Browsers do not cache them. */
-public final class Responses {
+public final class PageResponses {
     private static final Map<String, ContentType> TYPES = Map.of(
             "html", ContentTypes.TEXT_HTML_UTF8,
             "css", ContentTypes.parse("text/css; charset=utf-8"),
@@ -30,7 +30,7 @@ public final class Responses {
             RawHeader.create("X-Frame-Options", "DENY"),
             RawHeader.create("Referrer-Policy", "no-referrer"));
 
-    private Responses() {}
+    private PageResponses() {}
 
     public static HttpResponse of(int status, ContentType type, String body) {
         return HttpResponse.create()
@@ -56,7 +56,7 @@ public final class Responses {
      */
     public static Optional<HttpResponse> file(String path) {
         return List.of("", "page.css", "page.js").contains(path)
-                ? Optional.of(file(Responses.class, "/io/etcdaws/view/" + (path.isEmpty() ? "page.html" : path)))
+                ? Optional.of(file(PageResponses.class, "/io/etcdaws/view/" + (path.isEmpty() ? "page.html" : path)))
                 : Optional.empty();
     }
 

@@ -34,14 +34,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-class ReadinessTest {
+class ReadinessCheckTest {
     private static final Duration LATEST = Duration.ofMinutes(2);
     private static final Observation WITHOUT_QUORUM = withPeers(serving(1, CLUSTER, false, false));
 
     private final HandClock clock = new HandClock();
     private final List<Address> probed = new ArrayList<>();
     private CompletionStage<PeerState> etcd = completedFuture(serving(1));
-    private Readiness readiness = Readiness.ofMember(clock, LATEST, self -> {
+    private ReadinessCheck readiness = ReadinessCheck.ofMember(clock, LATEST, self -> {
         probed.add(self);
         return etcd;
     });
@@ -155,7 +155,7 @@ class ReadinessTest {
     @Test
     void aProxyIsReadyIfAClusterWasSeenAndTheFileIsInPlace() {
         List<Boolean> present = new ArrayList<>(List.of(false));
-        readiness = Readiness.ofProxy(clock, LATEST, () -> completedFuture(present.get(0)));
+        readiness = ReadinessCheck.ofProxy(clock, LATEST, () -> completedFuture(present.get(0)));
         readiness.ended(converged(healthy()));
         assertEquals(List.of("the peers file does not exist"), problems());
         present.set(0, true);
@@ -170,7 +170,7 @@ class ReadinessTest {
     }
 
     private void assertNotReady(String why) {
-        clock.forward(Readiness.REUSED_FOR);
+        clock.forward(ReadinessCheck.REUSED_FOR);
         List<String> problems = problems();
         assertTrue(problems.stream().anyMatch(it -> it.contains(why)), problems::toString);
     }

@@ -15,7 +15,7 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts from a healthy cluster of three and breaks one thing at a time. */
-class CheckupTest {
+class HealthChecksTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
     private static final SnapshotId NEWEST =
             SnapshotId.parse("c1/2026-01-01T113000Z").orElseThrow();
@@ -78,7 +78,7 @@ class CheckupTest {
                 .toList();
     }
 
-    private List<Check> checks(Scene scene) {
+    private List<HealthCheckResult> checks(Scene scene) {
         Facts facts = new Facts(
                 NOW,
                 denied,
@@ -90,7 +90,7 @@ class CheckupTest {
                 quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(),
                 quota < 0,
                 connections,
-                new Checkup.Stored(
+                new HealthChecks.Stored(
                         BackupStatus.after(
                                 NOW,
                                 Duration.ofMinutes(30),
@@ -105,8 +105,8 @@ class CheckupTest {
                         recording,
                         Optional.empty(),
                         problem),
-                PeriodicState.running(open));
-        return Checkup.of(scene.observation(), scene.policy(), facts);
+                PeriodicModeState.running(open));
+        return HealthChecks.of(scene.observation(), scene.policy(), facts);
     }
 
     /** The failing checks, each with the first words of its fix. */
@@ -139,7 +139,7 @@ class CheckupTest {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
         open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_BEGINS, begins)));
-        assertEquals(begins, Check.problemsIn(checks(lost)).get(0));
+        assertEquals(begins, HealthCheckResult.problemsIn(checks(lost)).get(0));
         assertEquals(
                 Set.of("nodes: wait for the automatic", "cluster: wait for the automatic"),
                 failing(lost).stream()
@@ -190,7 +190,7 @@ class CheckupTest {
         assertEquals(
                 ClusterVerdict.Level.WARNING,
                 ofMembers
-                        .after(List.of(Check.warning(CheckName.BUCKET, "no versions", Fix.of("enable them"))))
+                        .after(List.of(HealthCheckResult.warning(CheckName.BUCKET, "no versions", Fix.of("enable them"))))
                         .level());
         open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
         assertFails(scene(), "same data: rebuild it");
@@ -311,7 +311,7 @@ class CheckupTest {
         "3.8.0, false"
     })
     void aReleaseWithoutTheKnownFixesPassesWithARemark(String version, boolean remarked) {
-        Check check = checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
+        HealthCheckResult check = checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
                 .filter(it -> it.name() == CheckName.VERSIONS)
                 .findFirst()
                 .orElseThrow();
@@ -416,7 +416,7 @@ class CheckupTest {
     void theDatabaseIsOnlyOkIfItsQuotaIsKnownOrOff(long reported, boolean isOk) {
         quota = reported;
 
-        Check database = checks(scene()).stream()
+        HealthCheckResult database = checks(scene()).stream()
                 .filter(it -> it.name() == CheckName.DATABASE)
                 .findFirst()
                 .orElseThrow();
@@ -476,8 +476,8 @@ class CheckupTest {
         Scene scene =
                 Scene.running("a", "a leader version " + one, "b voter version " + one, "c voter version " + other);
         Set<String> options = option.isEmpty() ? Set.of() : Set.of(option);
-        List<Check> checks = Upgrade.to(
-                EtcdVersion.parse(to), scene.observation(), options, v2Keys, Upgrade.Log.WITHOUT_V2_REQUESTS);
+        List<HealthCheckResult> checks = EtcdUpgradeChecks.to(
+                EtcdVersion.parse(to), scene.observation(), options, v2Keys, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS);
         assertEquals(blockers, checks.stream().filter(check -> !check.holds()).count());
     }
 
@@ -489,11 +489,11 @@ class CheckupTest {
         "3.5.32, 3.6, UNREADABLE, cannot be read",
         "3.4.38, 3.5, WITH_V2_REQUESTS, ready for the upgrade"
     })
-    void onlyAnUpgradeTo36RequiresALogWithoutV2Requests(String from, String to, Upgrade.Log log, String finding) {
+    void onlyAnUpgradeTo36RequiresALogWithoutV2Requests(String from, String to, EtcdUpgradeChecks.Log log, String finding) {
         Scene scene =
                 Scene.running("a", "a leader version " + from, "b voter version " + from, "c voter version " + from);
 
-        List<Check> checks = Upgrade.to(EtcdVersion.parse(to), scene.observation(), Set.of("data-dir"), false, log);
+        List<HealthCheckResult> checks = EtcdUpgradeChecks.to(EtcdVersion.parse(to), scene.observation(), Set.of("data-dir"), false, log);
 
         assertEquals(1, checks.size(), checks::toString);
         assertTrue(checks.get(0).finding().contains(finding), checks::toString);

@@ -2,10 +2,10 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.SnapshotPosition;
-import io.etcdaws.health.page.Card;
-import io.etcdaws.health.page.Event;
-import io.etcdaws.health.page.Event.Topic;
-import io.etcdaws.health.page.Journal;
+import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.page.TimelineEvent;
+import io.etcdaws.health.page.TimelineEvent.Topic;
+import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.report.InterventionAudit;
@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes down what has changed from one round to the next. */
-final class Timeline {
-    private final Journal journal = new Journal();
-    private Map<String, Card> cards = Map.of();
+final class TimelineRecorder {
+    private final RecentEvents events = new RecentEvents();
+    private Map<String, InstanceCard> cards = Map.of();
 
     private Optional<SnapshotPosition> snapshot = Optional.empty();
     private String decision = "";
@@ -34,12 +34,12 @@ final class Timeline {
     private Optional<Instant> unknownSince = Optional.empty();
 
     /** A timeline that begins when the program starts. */
-    Timeline(Instant start) {
+    TimelineRecorder(Instant start) {
         since = start;
     }
 
-    List<Event> after(long id) {
-        return journal.after(id);
+    List<TimelineEvent> after(long id) {
+        return events.after(id);
     }
 
     /** The cluster's health. It is unknown after a failed round. */
@@ -64,20 +64,20 @@ final class Timeline {
     }
 
     private void observed(Observation seen, Instant now) {
-        List<Card> shown = Cards.of(seen, OptionalLong.empty(), address -> Optional.empty());
+        List<InstanceCard> shown = InstanceCardBuilder.of(seen, OptionalLong.empty(), address -> Optional.empty());
         followCards(shown, now);
         ClusterVerdict current = ClusterVerdict.of(seen);
         if (!verdict.equals(current)) {
             verdict = current;
             since = now;
             Topic topic = current.level() == ClusterVerdict.Level.DOWN ? Topic.ALERT : Topic.ETCD;
-            List<String> evidence = shown.stream().map(Timeline::state).toList();
-            journal.add(now, topic, current.text(), "", evidence);
+            List<String> evidence = shown.stream().map(TimelineRecorder::state).toList();
+            events.add(now, topic, current.text(), "", evidence);
         }
     }
 
-    private void followCards(List<Card> seen, Instant now) {
-        Map<String, Card> before = cards;
+    private void followCards(List<InstanceCard> seen, Instant now) {
+        Map<String, InstanceCard> before = cards;
         cards = new HashMap<>();
         seen.forEach(card -> cards.put(card.id(), card));
         if (before.isEmpty()) {
@@ -86,30 +86,30 @@ final class Timeline {
         seen.forEach(card -> follow(Optional.ofNullable(before.get(card.id())), card, now));
         before.values().stream()
                 .filter(card -> !cards.containsKey(card.id()))
-                .forEach(card -> journal.add(now, Topic.GROUP, card.name() + " is gone", "before: " + state(card)));
+                .forEach(card -> events.add(now, Topic.GROUP, card.name() + " is gone", "before: " + state(card)));
     }
 
-    private void follow(Optional<Card> earlier, Card card, Instant now) {
+    private void follow(Optional<InstanceCard> earlier, InstanceCard card, Instant now) {
         if (earlier.isEmpty()) {
             String text = card.zone().isEmpty()
                     ? " is a member without an instance"
                     : " has appeared in " + card.zone() + ", " + card.lifecycle();
-            journal.add(now, Topic.GROUP, card.name() + text, "now: " + state(card));
+            events.add(now, Topic.GROUP, card.name() + text, "now: " + state(card));
             return;
         }
-        Card before = earlier.get();
+        InstanceCard before = earlier.get();
         String[] evidence = {"before: " + state(before), "now: " + state(card)};
         if (!before.lifecycle().equals(card.lifecycle())) {
-            journal.add(now, Topic.GROUP, card.name() + " is " + card.lifecycle(), evidence);
+            events.add(now, Topic.GROUP, card.name() + " is " + card.lifecycle(), evidence);
         }
         if (!before.role().equals(card.role())) {
-            journal.add(now, Topic.ETCD, card.name() + becomes(card.role(), before.role()), evidence);
+            events.add(now, Topic.ETCD, card.name() + becomes(card.role(), before.role()), evidence);
         } else if (!before.health().equals(card.health())) {
-            journal.add(now, Topic.ETCD, card.name() + ": " + card.health(), evidence);
+            events.add(now, Topic.ETCD, card.name() + ": " + card.health(), evidence);
         }
     }
 
-    private static String state(Card card) {
+    private static String state(InstanceCard card) {
         return Stream.of(card.name(), card.lifecycle(), card.role(), card.health())
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining(", "));
@@ -117,9 +117,9 @@ final class Timeline {
 
     private static String becomes(String role, String before) {
         return switch (role) {
-            case Cards.LEADER -> " is now the leader";
-            case Cards.NO_MEMBER -> " is no longer a member";
-            default -> before.equals(Cards.LEADER) ? " is no longer the leader" : " is now a " + role;
+            case InstanceCardBuilder.LEADER -> " is now the leader";
+            case InstanceCardBuilder.NO_MEMBER -> " is no longer a member";
+            default -> before.equals(InstanceCardBuilder.LEADER) ? " is no longer the leader" : " is now a " + role;
         };
     }
 
@@ -136,32 +136,32 @@ final class Timeline {
     private void followDecision(String key, String text, String rule, List<String> evidence, Instant now) {
         if (!decision.equals(key)) {
             decision = key;
-            journal.add(now, Topic.DECISION, text, rule, evidence);
+            events.add(now, Topic.DECISION, text, rule, evidence);
         }
     }
 
     void conditionsChanged(List<Condition> begun, List<Condition> ended, Instant now) {
-        begun.forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
+        begun.forEach(it -> events.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
         ended.forEach(
-                it -> journal.add(now, Topic.ALERT, "resolved: " + it.message(), "the last check no longer found it"));
+                it -> events.add(now, Topic.ALERT, "resolved: " + it.message(), "the last check no longer found it"));
     }
 
     void onChangeTried(Audit audit) {
         String text = audit.change() + ": " + audit.outcome().detail();
-        journal.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
+        events.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
     }
 
     void intervened(InterventionAudit audit) {
         Reason reason = audit.intervention().reason();
         String text = audit.intervention().text() + ": " + audit.outcome().detail();
-        journal.add(audit.at(), Topic.ETCD, text, reason.rule().toString(), evidence(reason));
+        events.add(audit.at(), Topic.ETCD, text, reason.rule().toString(), evidence(reason));
     }
 
     void backups(BackupStatus known, Instant now) {
         if (known.newest().isPresent() && !known.newest().equals(snapshot)) {
             snapshot = known.newest();
             String location = known.location().orElse("");
-            journal.add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
+            events.add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
         }
     }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** The check of {@code etcd-aws doctor} that all voters have the same data. */
-public final class DataComparison {
+public final class SameDataCheck {
 
-    private DataComparison() {}
+    private SameDataCheck() {}
 
     /** etcd 2 has no hash of its keys. */
     public static boolean isPossible(Observation seen) {
@@ -23,20 +23,20 @@ public final class DataComparison {
     }
 
     /** Fails also if a voter that serves could not be compared. Other checks report those that do not serve. */
-    public static Check of(Comparison comparison, ClusterView view) {
+    public static HealthCheckResult of(Comparison comparison, ClusterView view) {
         Optional<Condition> difference = comparison.condition();
         if (difference.isPresent()) {
-            return Check.failed(CheckName.SAME_DATA, difference.get().problem());
+            return HealthCheckResult.failed(CheckName.SAME_DATA, difference.get().problem());
         }
         List<Member> agreeing = comparison.majority();
         boolean complete = view.voters().stream()
                 .allMatch(voter -> agreeing.contains(voter) || !(view.stateOf(voter) instanceof PeerState.Serving));
         return complete && !agreeing.isEmpty()
-                ? Check.passed(
+                ? HealthCheckResult.passed(
                         CheckName.SAME_DATA,
                         agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
                                 + comparison.readings().get(0).point())
-                : Check.failed(
+                : HealthCheckResult.failed(
                         CheckName.SAME_DATA,
                         "not all voters could be compared: " + String.join("; ", comparison.evidence()),
                         Fix.of(

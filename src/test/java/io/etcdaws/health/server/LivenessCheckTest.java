@@ -9,9 +9,9 @@ import io.etcdaws.HandClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class LivenessTest {
+class LivenessCheckTest {
     private final HandClock clock = new HandClock();
-    private final Liveness liveness = new Liveness(clock, Duration.ofMinutes(5));
+    private final LivenessCheck liveness = new LivenessCheck(clock, Duration.ofMinutes(5));
 
     @Test
     void isLiveForALimitedTimeBeforeTheFirstRound() {

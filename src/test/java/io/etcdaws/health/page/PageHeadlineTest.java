@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HeadlineTest {
+class PageHeadlineTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0 | 0 | 0 | false | BUSY | No cluster yet
@@ -22,6 +22,6 @@ class HeadlineTest {
             """)
     void saysWhetherTheClusterIsFine(
             int voters, int healthy, int wanted, boolean full, Severity severity, String text) {
-        assertEquals(new Headline(severity, text), Headline.of(voters, healthy, wanted, full, false));
+        assertEquals(new PageHeadline(severity, text), PageHeadline.of(voters, healthy, wanted, full, false));
     }
 }

@@ -41,10 +41,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class StatusTest {
+class NodeStatusTrackerTest {
     private final HandClock clock = new HandClock();
     private final OpenConditions conditions = new OpenConditions();
-    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, conditions);
+    private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, conditions);
 
     @Test
     void isThereBeforeTheFirstRound() {

@@ -1,7 +1,7 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.health.rules.Checkup.Facts;
+import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.OwnCommand;
 import io.etcdaws.model.check.CheckName;
@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects the results of a {@link Checkup}, and puts each condition under its check. */
-final class Checklist {
+/** Collects the results of a {@link HealthChecks}, and puts each condition under its check. */
+final class HealthCheckList {
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
     private static final Fix AWAIT_RECOVERY = Fix.of("wait for the automatic recovery");
     private static final Fix FOLLOW_RECOVERY = Fix.of("follow the fix for the automatic recovery");
 
     private final Facts facts;
     private final List<Condition> conditions;
-    private final List<Check> checks = new ArrayList<>();
+    private final List<HealthCheckResult> checks = new ArrayList<>();
 
-    Checklist(List<Condition> observed, Facts facts) {
+    HealthCheckList(List<Condition> observed, Facts facts) {
         this.facts = facts;
         this.conditions = new ArrayList<>(observed);
         facts.stored().backups().condition().ifPresent(conditions::add);
@@ -43,7 +43,7 @@ final class Checklist {
         };
     }
 
-    void add(Check check) {
+    void add(HealthCheckResult check) {
         checks.add(check);
     }
 
@@ -59,7 +59,7 @@ final class Checklist {
         String first = mayFollow
                 ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
                 : "";
-        checks.add(Check.failed(name, finding, leftToRecovery(name, fix).orElse(fix.after(first))));
+        checks.add(HealthCheckResult.failed(name, finding, leftToRecovery(name, fix).orElse(fix.after(first))));
     }
 
     /** A recovery has read the backup's files, so it knows better than these checks whether a plain restore works. */
@@ -95,10 +95,10 @@ final class Checklist {
 
     /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
     void end(CheckName name, String finding) {
-        end(Check.passed(name, finding));
+        end(HealthCheckResult.passed(name, finding));
     }
 
-    void end(Check otherwise) {
+    void end(HealthCheckResult otherwise) {
         reportConditions(otherwise.name());
         if (checks.stream().noneMatch(check -> check.name() == otherwise.name())) {
             checks.add(otherwise);
@@ -106,10 +106,10 @@ final class Checklist {
     }
 
     boolean allHold() {
-        return checks.stream().allMatch(Check::holds);
+        return checks.stream().allMatch(HealthCheckResult::holds);
     }
 
-    List<Check> checks() {
+    List<HealthCheckResult> checks() {
         return checks;
     }
 }

@@ -13,16 +13,16 @@ import java.util.Optional;
  *
  * @param open its conditions; empty if it was not asked, or does not answer
  */
-public record PeriodicState(boolean runs, Optional<List<Condition>> open, Optional<Check> fault) {
+public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Optional<HealthCheckResult> fault) {
     /** The node runs only one-shot mode, or this machine looks at the group from outside. */
-    public static final PeriodicState NOT_USED = new PeriodicState(false, Optional.empty(), Optional.empty());
+    public static final PeriodicModeState NOT_USED = new PeriodicModeState(false, Optional.empty(), Optional.empty());
 
-    public static PeriodicState running(Optional<List<Condition>> open) {
-        return new PeriodicState(true, open, Optional.empty());
+    public static PeriodicModeState running(Optional<List<Condition>> open) {
+        return new PeriodicModeState(true, open, Optional.empty());
     }
 
     /** The lock file is the evidence that this node has run periodic mode. */
-    public static PeriodicState ended(Policy.Role role, String lockFile) {
+    public static PeriodicModeState ended(Policy.Role role, String lockFile) {
         String effect = role == Policy.Role.MEMBER
                 ? "it completes no lifecycle hook, changes no member, and saves no backup"
                 : "its list of members is not updated";
@@ -35,14 +35,14 @@ public record PeriodicState(boolean runs, Optional<List<Condition>> open, Option
                                 ToolCommand.delete(lockFile)));
     }
 
-    public static PeriodicState silent(String address) {
+    public static PeriodicModeState silent(String address) {
         return failed(
                 "periodic mode on this node does not answer at " + address,
                 Fix.of("if that lasts a minute, restart it", ToolCommand.RESTART_PERIODIC_MODE));
     }
 
-    private static PeriodicState failed(String finding, Fix fix) {
-        return new PeriodicState(
-                false, Optional.empty(), Optional.of(Check.failed(CheckName.PERIODIC_MODE, finding, fix)));
+    private static PeriodicModeState failed(String finding, Fix fix) {
+        return new PeriodicModeState(
+                false, Optional.empty(), Optional.of(HealthCheckResult.failed(CheckName.PERIODIC_MODE, finding, fix)));
     }
 }

@@ -3,9 +3,9 @@ package io.etcdaws.health.server;
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.health.page.Headline;
-import io.etcdaws.health.page.View;
-import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.page.PageHeadline;
+import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.report.Audit;
 import io.etcdaws.membership.report.DecisionJson;
@@ -40,7 +40,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** The last observation and decision, and the history. Thread-safe. */
-public final class Status implements RoundListener {
+public final class NodeStatusTracker implements RoundListener {
     /** The length of each history. */
     static final int MOST = 50;
 
@@ -53,7 +53,7 @@ public final class Status implements RoundListener {
     private final Instant startedAt;
     private final Deque<Past> history = new ArrayDeque<>();
     private final Deque<Audit> changes = new ArrayDeque<>();
-    private final Timeline timeline;
+    private final TimelineRecorder timeline;
     private final OpenConditions conditions;
     private Optional<Round> last = Optional.empty();
     private Optional<Round> observed = Optional.empty();
@@ -66,15 +66,15 @@ public final class Status implements RoundListener {
     private Optional<Shown> shown = Optional.empty();
 
     /** An answer for the page. */
-    private record Shown(long after, Optional<List<Check>> checks, String json) {}
+    private record Shown(long after, Optional<List<HealthCheckResult>> checks, String json) {}
 
-    public Status(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
+    public NodeStatusTracker(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
         this.conditions = conditions;
         this.clock = clock;
         this.version = version;
         this.role = role;
         this.startedAt = clock.instant();
-        this.timeline = new Timeline(clock.toWallClock(startedAt));
+        this.timeline = new TimelineRecorder(clock.toWallClock(startedAt));
         conditions.listen(this::conditionsChanged);
     }
 
@@ -136,7 +136,7 @@ public final class Status implements RoundListener {
         pageChecks = Optional.of(new PageChecks(starter));
     }
 
-    private Optional<List<Check>> checks() {
+    private Optional<List<HealthCheckResult>> checks() {
         return last.flatMap(Round::observation)
                 .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.instant())));
     }
@@ -149,23 +149,23 @@ public final class Status implements RoundListener {
     }
 
     /** What the page shows, with the events after the one that has this id. */
-    synchronized View view(long after) {
+    synchronized PageView view(long after) {
         Optional<Observation> seen = observed.flatMap(Round::observation);
-        Optional<List<Check>> checks = checks();
+        Optional<List<HealthCheckResult>> checks = checks();
         List<Problem> problems = problems();
         ClusterVerdict verdict = problems.isEmpty()
                 ? checks.map(timeline.verdict()::after).orElse(timeline.verdict())
                 : timeline.verdict().after(true, false);
-        return new View(
-                seen.map(NodeView::title).orElse("etcd-aws"),
+        return new PageView(
+                seen.map(NodePageTexts::title).orElse("etcd-aws"),
                 startedAt.toEpochMilli(),
                 seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
-                Headline.of(verdict),
+                PageHeadline.of(verdict),
                 timeline.since().toEpochMilli(),
-                observed.flatMap(Round::decision).map(NodeView::detail).orElse("The first round is not finished yet."),
-                NodeView.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
-                seen.map(it -> Cards.of(it, quota, expiry)).orElse(List.of()),
-                recording.map(NodeView::recording).orElse(null),
+                observed.flatMap(Round::decision).map(NodePageTexts::detail).orElse("The first round is not finished yet."),
+                NodePageTexts.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
+                seen.map(it -> InstanceCardBuilder.of(it, quota, expiry)).orElse(List.of()),
+                recording.map(NodePageTexts::recording).orElse(null),
                 timeline.after(after));
     }
 
@@ -174,10 +174,10 @@ public final class Status implements RoundListener {
         List<Problem> problems = new ArrayList<>();
         conditions.all().forEach(it -> problems.add(it.problem()));
         observed.flatMap(Round::decision)
-                .filter(decision -> NodeView.needsHelp(decision, Headline.of(timeline.verdict())))
+                .filter(decision -> NodePageTexts.needsHelp(decision, PageHeadline.of(timeline.verdict())))
                 .ifPresent(it -> problems.add(it.problem()));
         // After a failed round, this may no longer be true.
-        last.flatMap(Round::observation).map(NodeView::unhealthyVoters).ifPresent(problems::addAll);
+        last.flatMap(Round::observation).map(NodePageTexts::unhealthyVoters).ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())
                 .ifPresent(it -> problems.add(new Problem(
                         "the last round failed: " + it.result(), Fix.of("find the cause", OwnCommand.DOCTOR))));
@@ -196,7 +196,7 @@ public final class Status implements RoundListener {
 
     /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
     synchronized String viewJson(long after) {
-        Optional<List<Check>> checks = checks();
+        Optional<List<HealthCheckResult>> checks = checks();
         if (shown.filter(it -> it.after() == after && it.checks().equals(checks))
                 .isEmpty()) {
             shown = Optional.of(new Shown(after, checks, view(after).toJson() + "\n"));
@@ -217,11 +217,11 @@ public final class Status implements RoundListener {
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
         json.add(
                 "conditions",
-                Json.tree(conditions.all().stream().map(Status::condition).toList()));
+                Json.tree(conditions.all().stream().map(NodeStatusTracker::condition).toList()));
         observed.flatMap(Round::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
-        recording.ifPresent(it -> json.add("recording", Json.tree(NodeView.recording(it))));
+        recording.ifPresent(it -> json.add("recording", Json.tree(NodePageTexts.recording(it))));
         json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
         json.add("changes", Json.tree(changes.stream().map(Audit::asJson).toList()));
         return Json.text(json);

@@ -2,10 +2,10 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
-import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
-import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.rules.advice.NodeFault;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The texts at the top of a node's page. */
-final class NodeView {
+final class NodePageTexts {
 
-    private NodeView() {}
+    private NodePageTexts() {}
 
     static RecordingView recording(RecordingHealth health) {
         return new RecordingView(
@@ -42,7 +42,7 @@ final class NodeView {
                         .filter(it -> it.kind() == Condition.Kind.RECORDING_BEHIND)
                         .isPresent(),
                 health.restorable()
-                        .map(it -> it.spans().stream().map(NodeView::span).toList())
+                        .map(it -> it.spans().stream().map(NodePageTexts::span).toList())
                         .orElse(null),
                 health.restorable().filter(RestorableRanges::endsInGap).isPresent());
     }
@@ -65,20 +65,20 @@ final class NodeView {
     }
 
     /** While the cluster works, a wait is part of a normal change. */
-    static boolean needsHelp(Decision decision, Headline headline) {
+    static boolean needsHelp(Decision decision, PageHeadline headline) {
         boolean stuck = decision.progress() == Progress.REFUSES || headline.severity() == Severity.BAD;
         return stuck && !decision.fix().isEmpty();
     }
 
     /** Adds what only the checks have found. The round has newer advice about nodes that are down. */
-    static List<Problem> withChecks(List<Problem> known, List<Check> checks, ClusterVerdict ofMembers) {
+    static List<Problem> withChecks(List<Problem> known, List<HealthCheckResult> checks, ClusterVerdict ofMembers) {
         boolean explained = ofMembers.fails() && !known.isEmpty();
-        List<Check> more = checks.stream()
+        List<HealthCheckResult> more = checks.stream()
                 .filter(check -> !(explained
                         && Set.of(CheckName.NODES, CheckName.CLUSTER).contains(check.name())))
                 .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
                 .toList();
-        return Stream.concat(known.stream(), Check.problemsIn(more).stream()).toList();
+        return Stream.concat(known.stream(), HealthCheckResult.problemsIn(more).stream()).toList();
     }
 
     /** Members that only their own instance or an operator can bring back. */

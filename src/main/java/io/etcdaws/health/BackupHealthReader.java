@@ -10,8 +10,8 @@ import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.health.rules.Check;
-import io.etcdaws.health.rules.Checkup.Stored;
+import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.HealthChecks.Stored;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
@@ -37,7 +37,7 @@ import java.util.function.Function;
  *
  * @param triesToWrite whether the checkup also tests the permissions to write, in the store and in the group
  */
-public record BackupFacts(
+public record BackupHealthReader(
         Settings settings, Function<URI, SnapshotStore> stores, RecordingSource recording, boolean triesToWrite) {
 
     /** Tells how the changes of a snapshot's cluster are recorded; empty if they are not. */
@@ -108,20 +108,20 @@ public record BackupFacts(
     }
 
     /** Empty for a directory. */
-    public static Optional<Check> checkVersioning(URI location, SnapshotStore store) {
+    public static Optional<HealthCheckResult> checkVersioning(URI location, SnapshotStore store) {
         CheckName name = CheckName.BUCKET;
         return store.versions().map(versions -> {
             try {
                 return versions.areKept()
-                        ? Check.passed(name, "it keeps deleted and overwritten files as versions")
-                        : Check.warning(
+                        ? HealthCheckResult.passed(name, "it keeps deleted and overwritten files as versions")
+                        : HealthCheckResult.warning(
                                 name,
                                 "it keeps no versions, so one node or one mistake can destroy all backups",
                                 Fix.of(
                                         "update the stack. For your own bucket, let noncurrent versions expire, and run",
                                         ToolCommand.enableVersioning(String.valueOf(location.getAuthority()))));
             } catch (IOException e) {
-                return Check.warning(
+                return HealthCheckResult.warning(
                         name,
                         "cannot tell whether it keeps versions: " + e.getMessage(),
                         Fix.of(

@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * @param recording missing if no changes are recorded
  * @param events those that the page does not have yet, the oldest first
  */
-public record View(
+public record PageView(
         String title,
         long run,
         long checkedAt,
-        @SerializedName("answer") Headline headline,
+        @SerializedName("answer") PageHeadline headline,
         long since,
         String detail,
         List<Problem> problems,
-        List<Card> cards,
+        List<InstanceCard> cards,
         @Nullable RecordingView recording,
-        List<Event> events) {
+        List<TimelineEvent> events) {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
             .registerTypeAdapter(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The result of one check of {@code etcd-aws doctor}. */
-public sealed interface Check {
+public sealed interface HealthCheckResult {
     CheckName name();
 
     String finding();
@@ -19,33 +19,33 @@ public sealed interface Check {
     /** Whether it has passed, or only warns. */
     boolean holds();
 
-    static Check passed(CheckName name, String finding) {
+    static HealthCheckResult passed(CheckName name, String finding) {
         return new Passed(name, finding);
     }
 
-    static Check failed(CheckName name, Problem problem) {
+    static HealthCheckResult failed(CheckName name, Problem problem) {
         return new Found(name, problem, false);
     }
 
-    static Check failed(CheckName name, String finding, Fix fix) {
+    static HealthCheckResult failed(CheckName name, String finding, Fix fix) {
         return failed(name, new Problem(finding, fix));
     }
 
-    static Check warning(CheckName name, String finding, Fix fix) {
+    static HealthCheckResult warning(CheckName name, String finding, Fix fix) {
         return new Found(name, new Problem(finding, fix), true);
     }
 
     /** Of the checks that fail or warn, each once. The automatic recovery comes first, and then the cluster. */
-    static List<Problem> problemsIn(List<Check> checks) {
+    static List<Problem> problemsIn(List<HealthCheckResult> checks) {
         return checks.stream()
-                .sorted(Comparator.comparing((Check check) -> check.name() != CheckName.RECOVERY)
+                .sorted(Comparator.comparing((HealthCheckResult check) -> check.name() != CheckName.RECOVERY)
                         .thenComparing(check -> check.name() != CheckName.CLUSTER))
                 .flatMap(check -> check.problem().stream())
                 .distinct()
                 .toList();
     }
 
-    record Passed(CheckName name, String finding) implements Check {
+    record Passed(CheckName name, String finding) implements HealthCheckResult {
         @Override
         public Optional<Problem> problem() {
             return Optional.empty();
@@ -57,7 +57,7 @@ public sealed interface Check {
         }
     }
 
-    record Found(CheckName name, Problem found, boolean holds) implements Check {
+    record Found(CheckName name, Problem found, boolean holds) implements HealthCheckResult {
         @Override
         public String finding() {
             return found.text();

@@ -34,27 +34,27 @@ import org.jspecify.annotations.Nullable;
  * ready if the last round saw a cluster with quorum and the peers file exists. A failed round does not change readiness, because
  * etcd works without AWS.
  */
-public final class Readiness implements RoundListener {
+public final class ReadinessCheck implements RoundListener {
     /** How long the result of a probe is reused. */
     static final Duration REUSED_FOR = Duration.ofSeconds(1);
 
     private record Probe(Instant at, CompletableFuture<PeerState> state) {}
 
     private final MonotonicClock clock;
-    private final Liveness rounds;
-    private final Optional<OwnEtcd> etcd;
+    private final LivenessCheck rounds;
+    private final Optional<LocalEtcdProber> etcd;
     private final Supplier<CompletionStage<Boolean>> peersFilePresent;
     private volatile Optional<Round> observed = Optional.empty();
     private volatile boolean leads;
     private @Nullable Probe last;
 
-    private Readiness(
+    private ReadinessCheck(
             MonotonicClock clock,
             Duration latest,
-            Optional<OwnEtcd> etcd,
+            Optional<LocalEtcdProber> etcd,
             Supplier<CompletionStage<Boolean>> peersFilePresent) {
         this.clock = clock;
-        this.rounds = new Liveness(clock, latest);
+        this.rounds = new LivenessCheck(clock, latest);
         this.etcd = etcd;
         this.peersFilePresent = peersFilePresent;
     }
@@ -65,14 +65,14 @@ public final class Readiness implements RoundListener {
      * @param latest how late the next round may end
      * @param etcd never called twice at once
      */
-    public static Readiness ofMember(MonotonicClock clock, Duration latest, OwnEtcd etcd) {
-        return new Readiness(clock, latest, Optional.of(etcd), () -> completedFuture(true));
+    public static ReadinessCheck ofMember(MonotonicClock clock, Duration latest, LocalEtcdProber etcd) {
+        return new ReadinessCheck(clock, latest, Optional.of(etcd), () -> completedFuture(true));
     }
 
     /** The same for a proxy. */
-    public static Readiness ofProxy(
+    public static ReadinessCheck ofProxy(
             MonotonicClock clock, Duration latest, Supplier<CompletionStage<Boolean>> peersFilePresent) {
-        return new Readiness(clock, latest, Optional.empty(), peersFilePresent);
+        return new ReadinessCheck(clock, latest, Optional.empty(), peersFilePresent);
     }
 
     public boolean leads() {
@@ -135,7 +135,7 @@ public final class Readiness implements RoundListener {
         return lifecycle.or(() -> notice).or(() -> decided).map(why -> "this node is leaving: " + why);
     }
 
-    private synchronized CompletionStage<PeerState> probe(OwnEtcd own, Address self) {
+    private synchronized CompletionStage<PeerState> probe(LocalEtcdProber own, Address self) {
         Instant now = clock.instant();
         if (last == null || (last.state().isDone() && !now.isBefore(last.at().plus(REUSED_FOR)))) {
             CompletableFuture<PeerState> state = completedFuture(self).thenCompose(own::probe);

@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
-import io.etcdaws.health.page.Card;
-import io.etcdaws.health.page.Card.Move;
+import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.page.InstanceCard.Move;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The instances and members of an observation, for the page and {@code status}. */
-public record Cards(
+public record InstanceCardBuilder(
         Observation seen,
         OptionalLong quota,
         Function<Address, Optional<Instant>> expiry,
@@ -40,9 +40,9 @@ public record Cards(
      * @param quota how large etcd's databases may become, in bytes
      * @param expiry when the certificate of the etcd at an address expires
      */
-    public static List<Card> of(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
-        Cards cards = new Cards(seen, quota, expiry, SeenCluster.in(seen).map(SeenCluster::view));
-        Stream<Card> strays = cards.members()
+    public static List<InstanceCard> of(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
+        InstanceCardBuilder cards = new InstanceCardBuilder(seen, quota, expiry, SeenCluster.in(seen).map(SeenCluster::view));
+        Stream<InstanceCard> strays = cards.members()
                 .filter(member -> seen.instanceOf(member).isEmpty())
                 .map(cards::createWithoutInstance);
         return Stream.concat(seen.group().instances().stream().map(cards::card), strays)
@@ -53,7 +53,7 @@ public record Cards(
         return cluster.stream().flatMap(view -> view.members().stream());
     }
 
-    private Card card(Instance instance) {
+    private InstanceCard card(Instance instance) {
         Optional<Member> member = members()
                 .filter(it -> seen.instanceOf(it).filter(instance::equals).isPresent())
                 .findFirst();
@@ -62,7 +62,7 @@ public record Cards(
         Optional<InstanceId> twin = Twins.in(seen).stream()
                 .flatMap(it -> it.twinOf(instance.id()).stream())
                 .findFirst();
-        return new Card(
+        return new InstanceCard(
                 instance.id().value(),
                 instance.id().value(),
                 instance.zone(),
@@ -76,9 +76,9 @@ public record Cards(
                 facts(instance.address(), member, state));
     }
 
-    private Card createWithoutInstance(Member member) {
+    private InstanceCard createWithoutInstance(Member member) {
         PeerState state = cluster.orElseThrow().stateOf(member);
-        return new Card(
+        return new InstanceCard(
                 member.id().toString(),
                 member.toString(),
                 "",
@@ -132,7 +132,7 @@ public record Cards(
             facts.put("etcd", serving.version());
             long size = serving.database().size();
             if (size > 0) {
-                facts.put("Database", Card.size(size, quota));
+                facts.put("Database", InstanceCard.size(size, quota));
             }
         }
         address.flatMap(expiry)

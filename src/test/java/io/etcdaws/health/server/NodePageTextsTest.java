@@ -16,13 +16,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.BackupStatus;
-import io.etcdaws.health.page.Card;
-import io.etcdaws.health.page.Card.Move;
-import io.etcdaws.health.page.Event;
-import io.etcdaws.health.page.Headline;
+import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.page.InstanceCard.Move;
+import io.etcdaws.health.page.TimelineEvent;
+import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.Severity;
-import io.etcdaws.health.page.View;
-import io.etcdaws.health.rules.Check;
+import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.round.ports.Round;
 import io.etcdaws.model.Observation;
@@ -42,10 +42,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class NodeViewTest {
+class NodePageTextsTest {
     private final HandClock clock = new HandClock();
     private final OpenConditions conditions = new OpenConditions();
-    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, conditions);
+    private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, conditions);
 
     @Test
     void saysHowTheClusterIsAndSinceWhen() {
@@ -61,17 +61,17 @@ class NodeViewTest {
 
     @Test
     void isNotGreenBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
-        List<CompletableFuture<List<Check>>> runs = new ArrayList<>();
+        List<CompletableFuture<List<HealthCheckResult>>> runs = new ArrayList<>();
         status.checkWith((seen, recording) -> {
             runs.add(new CompletableFuture<>());
             return runs.get(runs.size() - 1);
         });
         ended(converged(withPeers(serving(1), serving(2), serving(3))));
         assertEquals(0, runs.size(), "no page is open");
-        assertEquals(new Headline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
+        assertEquals(new PageHeadline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
-        runs.get(0).complete(List.of(Check.failed(CheckName.GROUP, "no hook", Fix.of("add it"))));
+        runs.get(0).complete(List.of(HealthCheckResult.failed(CheckName.GROUP, "no hook", Fix.of("add it"))));
         assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
         assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), view().problems());
         assertEquals(1, runs.size());
@@ -97,7 +97,7 @@ class NodeViewTest {
         PeerState absent = new PeerState.NotServing();
         Observation nobody = withPeers(absent, absent, absent);
         ended(refused(nobody));
-        assertEquals(new Headline(Severity.BAD, "No working cluster found"), view().headline());
+        assertEquals(new PageHeadline(Severity.BAD, "No working cluster found"), view().headline());
         assertEquals(
                 new Problem("so it is", Fix.of("start the others")),
                 view().problems().get(0));
@@ -115,7 +115,7 @@ class NodeViewTest {
         String problem = BackupStatus.NOT_CONFIGURED.condition().orElseThrow().message();
         assertEquals(
                 List.of(problem, "resolved: " + problem),
-                view().events().stream().map(Event::text).toList());
+                view().events().stream().map(TimelineEvent::text).toList());
     }
 
     @Test
@@ -123,7 +123,7 @@ class NodeViewTest {
         PeerState rejected = new PeerState.Rejected("its client port is closed");
         ended(converged(withPeers(serving(1), rejected, rejected)));
         assertEquals(
-                new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
+                new PageHeadline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
                 view().headline());
         assertTrue(
                 view().problems().stream().noneMatch(it -> it.fix().toString().contains("aws")), view()::toString);
@@ -142,7 +142,7 @@ class NodeViewTest {
     void showsEachInstanceAndEachMemberWithoutOne() {
         ended(converged(inLifecycle("Terminating:Wait")));
         status.certificates(address -> Optional.of(Instant.parse("2027-01-31T12:00:00Z")));
-        List<Card> cards = view().cards();
+        List<InstanceCard> cards = view().cards();
         assertEquals(
                 List.of(
                         "leader, healthy, GOOD, LEAVING",
@@ -172,7 +172,7 @@ class NodeViewTest {
         ended(refused(inLifecycle("Terminating:Wait"), ONE_ZONE));
         ended(refused(healthy()));
 
-        List<Event> events = status.view(known).events();
+        List<TimelineEvent> events = status.view(known).events();
         assertEquals(
                 List.of(
                         "remove i-0000000c: it is removed",
@@ -181,7 +181,7 @@ class NodeViewTest {
                         "one zone",
                         "i-0000000a is InService",
                         "resolved: one zone"),
-                events.stream().map(Event::text).toList());
+                events.stream().map(TimelineEvent::text).toList());
         assertEquals(
                 new Problem("so it is", Fix.of("start the others")),
                 view().problems().get(0));
@@ -193,7 +193,7 @@ class NodeViewTest {
         assertTrue(events.stream().noneMatch(event -> event.evidence().isEmpty()), "each event has evidence");
     }
 
-    private View view() {
+    private PageView view() {
         return status.view(0);
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Probes this node's own etcd. */
 @FunctionalInterface
-public interface OwnEtcd {
+public interface LocalEtcdProber {
     /** Does not block. */
     CompletionStage<PeerState> probe(Address self);
 }

@@ -12,7 +12,7 @@ import java.util.List;
  * Answers {@code /health/live}: whether rounds continue. Their results do not matter, because a restart would not
  * improve them.
  */
-public final class Liveness implements RoundListener {
+public final class LivenessCheck implements RoundListener {
     private final InstantSource clock;
     private final Duration limit;
 
@@ -20,7 +20,7 @@ public final class Liveness implements RoundListener {
     private volatile Instant expected;
 
     /** The limit is how long a round may last, and how late it may begin. */
-    public Liveness(InstantSource clock, Duration limit) {
+    public LivenessCheck(InstantSource clock, Duration limit) {
         this.clock = clock;
         this.limit = limit;
         this.expected = clock.instant();

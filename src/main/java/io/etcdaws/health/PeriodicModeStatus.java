@@ -6,7 +6,7 @@ import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.RecordingView;
-import io.etcdaws.health.rules.PeriodicState;
+import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.server.ManagementServer;
 import io.etcdaws.membership.peersfile.PeriodicLock;
 import io.etcdaws.model.advice.Fix;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
-public record PeriodicStatus(
+public record PeriodicModeStatus(
         @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
     /** Earlier versions show no advice. */
     record Shown(
@@ -33,7 +33,7 @@ public record PeriodicStatus(
     /** Without those of a kind that this version does not know. */
     public Optional<List<Condition>> open() {
         return Optional.ofNullable(conditions)
-                .map(all -> all.stream().flatMap(PeriodicStatus::parse).toList());
+                .map(all -> all.stream().flatMap(PeriodicModeStatus::parse).toList());
     }
 
     /** It tells what can be restored only if that includes the latest changes. */
@@ -65,27 +65,27 @@ public record PeriodicStatus(
     }
 
     /** Tells from its lock why periodic mode has not answered. */
-    static PeriodicState withoutAnswer(Settings settings) {
+    static PeriodicModeState withoutAnswer(Settings settings) {
         PeriodicLock lock = PeriodicLock.beside(settings.peersFile().path());
         return switch (lock.state()) {
-            case NEVER_TAKEN -> PeriodicState.NOT_USED;
+            case NEVER_TAKEN -> PeriodicModeState.NOT_USED;
             case RELEASED ->
-                PeriodicState.ended(settings.policy().role(), lock.path().toString());
+                PeriodicModeState.ended(settings.policy().role(), lock.path().toString());
             case HELD, UNREADABLE ->
                 settings.managementAddress()
-                        .map(address -> PeriodicState.silent(ManagementServer.formatAddress(address)))
-                        .orElse(PeriodicState.running(Optional.empty()));
+                        .map(address -> PeriodicModeState.silent(ManagementServer.formatAddress(address)))
+                        .orElse(PeriodicModeState.running(Optional.empty()));
         };
     }
 
     /** Empty if periodic mode does not answer. */
-    public static Optional<PeriodicStatus> fetch(Settings settings) {
+    public static Optional<PeriodicModeStatus> fetch(Settings settings) {
         try {
             return settings.managementAddress()
                     .flatMap(
                             address -> DirectHttp.fetch("http://" + ManagementServer.formatAddress(address) + "/status")
                                     .join())
-                    .map(page -> new Gson().fromJson(page, PeriodicStatus.class));
+                    .map(page -> new Gson().fromJson(page, PeriodicModeStatus.class));
         } catch (JsonParseException e) {
             return Optional.empty(); // another program listens there
         }

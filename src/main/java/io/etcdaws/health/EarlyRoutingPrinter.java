@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Prints a proxy's table while {@code status} still waits for AWS or the members. The table needs neither. */
-final class EarlyRouting {
+final class EarlyRoutingPrinter {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private final CompletableFuture<Boolean> waitEnded = new CompletableFuture<>();
     private final Threads.Task<Boolean> printing;
 
-    EarlyRouting(Haproxy haproxy, PrintStream out) {
+    EarlyRoutingPrinter(Haproxy haproxy, PrintStream out) {
         printing = Threads.start("early-routing", () -> {
             if (Threads.endsWithin(waitEnded, PATIENCE)) {
                 return false;

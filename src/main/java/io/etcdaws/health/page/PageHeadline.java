@@ -4,20 +4,20 @@ import com.google.gson.annotations.SerializedName;
 import io.etcdaws.health.rules.ClusterVerdict;
 
 /** The first line of the page: the verdict, and its colour. */
-public record Headline(@SerializedName("mood") Severity severity, String text) {
-    public static final Headline NO_CLUSTER = of(0, 0, 0, false, false);
+public record PageHeadline(@SerializedName("mood") Severity severity, String text) {
+    public static final PageHeadline NO_CLUSTER = of(0, 0, 0, false, false);
 
-    public static Headline of(ClusterVerdict verdict) {
+    public static PageHeadline of(ClusterVerdict verdict) {
         Severity severity = switch (verdict.level()) {
             case OK -> Severity.GOOD;
             case UNCHECKED, WARNING, PROBLEM -> Severity.BUSY;
             case DOWN -> Severity.BAD;
         };
-        return new Headline(severity, verdict.text());
+        return new PageHeadline(severity, verdict.text());
     }
 
     /** For the sandbox, which counts the voters itself. */
-    public static Headline of(int voters, int healthy, int wanted, boolean full, boolean problem) {
+    public static PageHeadline of(int voters, int healthy, int wanted, boolean full, boolean problem) {
         return of(ClusterVerdict.of(voters, healthy, wanted, full).after(problem, false));
     }
 }

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * @param lifecycle its lifecycle state; empty without an instance
  * @param facts more about it, by their names
  */
-public record Card(
+public record InstanceCard(
         String id,
         String name,
         String zone,
