@@ -1,7 +1,7 @@
 package io.etcdaws.health;
 
 import io.etcdaws.platform.os.Threads;
-import io.etcdaws.proxy.Haproxy;
+import io.etcdaws.proxy.HaproxyClient;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ final class EarlyRoutingPrinter {
     private final CompletableFuture<Boolean> waitEnded = new CompletableFuture<>();
     private final Threads.Task<Boolean> printing;
 
-    EarlyRoutingPrinter(Haproxy haproxy, PrintStream out) {
+    EarlyRoutingPrinter(HaproxyClient haproxy, PrintStream out) {
         printing = Threads.start("early-routing", () -> {
             if (Threads.endsWithin(waitEnded, PATIENCE)) {
                 return false;

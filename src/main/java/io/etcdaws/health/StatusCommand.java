@@ -17,9 +17,9 @@ import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.cli.Usage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
-import io.etcdaws.proxy.Haproxy;
-import io.etcdaws.proxy.rules.Destination;
-import io.etcdaws.proxy.rules.Routing;
+import io.etcdaws.proxy.HaproxyClient;
+import io.etcdaws.proxy.rules.ProxyDestination;
+import io.etcdaws.proxy.rules.ProxyRouting;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +53,8 @@ public final class StatusCommand implements Query {
     public Report run(Session session) throws CommandFailed, CredentialsException {
         Optional<String> group = session.invocation().value(GROUP);
         Settings settings = session.settingsFor(group);
-        Optional<Haproxy> haproxy =
-                group.isEmpty() ? settings.haproxyDirectory().map(Haproxy::new) : Optional.empty();
+        Optional<HaproxyClient> haproxy =
+                group.isEmpty() ? settings.haproxyDirectory().map(HaproxyClient::new) : Optional.empty();
         Terminal terminal = session.terminal();
         PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
         Optional<EarlyRoutingPrinter> early = haproxy.map(it -> new EarlyRoutingPrinter(it, out));
@@ -65,14 +65,14 @@ public final class StatusCommand implements Query {
         }
     }
 
-    private static Report report(Session session, boolean fromOutside, Optional<Haproxy> haproxy)
+    private static Report report(Session session, boolean fromOutside, Optional<HaproxyClient> haproxy)
             throws CommandFailed, CredentialsException {
         Observation seen;
         try {
             seen = observe(ClusterAccess.of(session), fromOutside);
         } catch (CommandFailed e) {
             // Clients do not depend on AWS.
-            Routing routing = haproxy.orElseThrow(() -> e).routing(List.of());
+            ProxyRouting routing = haproxy.orElseThrow(() -> e).routing(List.of());
             return StatusReport.ofProxyAlone(routing).failing(e.exitCode(), e.problem());
         }
         // No check can change a verdict that fails, so it does not wait for AWS or the store.
@@ -88,7 +88,7 @@ public final class StatusCommand implements Query {
                         health.seen(),
                         health.policy(),
                         health.facts(),
-                        haproxy.map(it -> it.routing(Destination.in(seen))))
+                        haproxy.map(it -> it.routing(ProxyDestination.in(seen))))
                 .report(early);
     }
 

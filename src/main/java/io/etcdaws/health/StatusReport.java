@@ -19,7 +19,7 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.Recovery;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
-import io.etcdaws.proxy.rules.Routing;
+import io.etcdaws.proxy.rules.ProxyRouting;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code status} prints. What is unknown is a dash in the table, and is missing in JSON. */
-record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, Optional<Routing> routing) {
+record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, Optional<ProxyRouting> routing) {
     private static final List<String> COLUMNS =
             List.of("NAME", "ZONE", "LIFECYCLE", "ROLE", "HEALTH", "VERSION", "DATABASE", "QUOTA", "LAG");
 
@@ -104,7 +104,7 @@ record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, O
             ShownBackup backup,
             @Nullable ShownRecovery recovery,
             @Nullable ShownPause pause,
-            @Nullable Routing proxy,
+            @Nullable ProxyRouting proxy,
             List<Problem> problems) {}
 
     /** The text lacks its first line if the verdict is already printed. */
@@ -131,7 +131,7 @@ record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, O
     }
 
     /** For a proxy that cannot see the group. */
-    static Report ofProxyAlone(Routing routing) {
+    static Report ofProxyAlone(ProxyRouting routing) {
         List<String> lines = new ArrayList<>(lines(routing));
         routing.faults().forEach(it -> lines.addAll(lines(it)));
         return Report.of(lines, Map.of("proxy", routing));
@@ -222,14 +222,14 @@ record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, O
         return Stream.concat(Stream.of("- " + problem.text()), fix).toList();
     }
 
-    private static List<String> lines(Routing routing) {
+    private static List<String> lines(ProxyRouting routing) {
         String title = "Clients of " + routing.address() + ":";
         if (routing.members().isEmpty()) {
             return List.of(title + " unknown");
         }
         List<List<String>> table = new ArrayList<>();
         table.add(List.of("MEMBER", "ADDRESS", "CONNECTIONS", "NEW CLIENTS"));
-        for (Routing.Route route : routing.members()) {
+        for (ProxyRouting.Route route : routing.members()) {
             String reason = route.reason() == null
                     ? ""
                     : (route.getsNewClients() ? ", although " : ", because ") + route.reason();

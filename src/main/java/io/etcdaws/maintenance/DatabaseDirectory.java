@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** The directory {@code member/snap} in etcd's data directory. */
-public record DatabaseDirectory(Path dataDirectory) implements OwnDisk {
+public record DatabaseDirectory(Path dataDirectory) implements LocalDatabaseDirectory {
     private Path path() {
         return dataDirectory.resolve("member/snap");
     }

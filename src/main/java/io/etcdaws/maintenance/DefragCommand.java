@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
@@ -48,7 +48,7 @@ public final class DefragCommand implements Change<MaintenancePlan> {
         Observation seen = ClusterAccess.of(session).observe();
         OptionalLong quota = EtcdException.await(defragmenter(session).quota(seen));
         return new MaintenancePlan(
-                defragmenter(session).ifRoom(Defragmentation.nextOnRequest(seen, quota, Set.of()), seen), seen);
+                defragmenter(session).ifRoom(DefragmentationRules.nextOnRequest(seen, quota, Set.of()), seen), seen);
     }
 
     @Override
@@ -82,7 +82,7 @@ public final class DefragCommand implements Change<MaintenancePlan> {
         for (Observation seen = plan.seen(); ; seen = ClusterAccess.of(session).observe()) {
             OptionalLong quota = EtcdException.await(defragmenter.quota(seen));
             MaintenanceStep step = defragmenter.takeNext(
-                    seen, now -> Defragmentation.nextOnRequest(now, quota, done), it -> session.say(it.toString()));
+                    seen, now -> DefragmentationRules.nextOnRequest(now, quota, done), it -> session.say(it.toString()));
             if (step instanceof MaintenanceStep.Nothing) {
                 return Report.of("done", Map.of("steps", steps));
             }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
-public record DefragmentJob(JobParts parts, OwnDisk disk) implements Job<DefragmentationSchedule> {
+public record DefragmentJob(JobParts parts, LocalDatabaseDirectory disk) implements Job<DefragmentationSchedule> {
     public static final int ROUNDS_BETWEEN_CHECKS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);

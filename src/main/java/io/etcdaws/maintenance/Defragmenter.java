@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Takes the steps of a {@link io.etcdaws.maintenance.rules.Defragmentation}. */
-public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint> endpoints, OwnDisk disk) {
+/** Takes the steps of a {@link io.etcdaws.maintenance.rules.DefragmentationRules}. */
+public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint> endpoints, LocalDatabaseDirectory disk) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -104,13 +104,13 @@ public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint>
     /** The step, or a wait if the member's disk has no room for it. Blocks. */
     public MaintenanceStep ifRoom(MaintenanceStep step, Observation seen) {
         return step instanceof MaintenanceStep.Defragment || step instanceof TransferLeadership
-                ? new DiskSpace(client, disk).room(seen, voter(seen)).allow(step, seen)
+                ? new DiskSpaceReader(client, disk).room(seen, voter(seen)).allow(step, seen)
                 : step;
     }
 
     /** Deletes what failed defragmentations have left on this node. Blocks. */
     public void deleteLeftovers(Observation seen) throws IOException {
-        new DiskSpace(client, disk)
+        new DiskSpaceReader(client, disk)
                 .deleteLeftovers(seen, endpoints.apply(seen.self().address()));
     }
 

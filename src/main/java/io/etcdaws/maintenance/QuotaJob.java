@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
-public record QuotaJob(JobParts parts, OwnDisk disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
+public record QuotaJob(JobParts parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
     public record State(OptionalLong quota, Instant next) {}
 
     @Override

@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.RollingRestart;
+import io.etcdaws.maintenance.rules.RollingRestartRules;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.tag.Pause;
@@ -49,7 +49,7 @@ public final class RestartEtcdCommand implements Change<MaintenancePlan> {
                     "etcd is not restarted, because " + seen.pause().get().describe(),
                     Pause.TO_END);
         }
-        return new MaintenancePlan(RollingRestart.next(seen, EtcdRestart.startTimes(session, seen)), seen);
+        return new MaintenancePlan(RollingRestartRules.next(seen, EtcdRestarter.startTimes(session, seen)), seen);
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class RestartEtcdCommand implements Change<MaintenancePlan> {
     @Override
     public Report apply(MaintenancePlan plan, Session session) throws CommandFailed, CredentialsException, IOException {
         Duration timeout = session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT);
-        try (EtcdRestart restart = new EtcdRestart(session, timeout)) {
+        try (EtcdRestarter restart = new EtcdRestarter(session, timeout)) {
             return Report.of("done", Map.of("steps", restart.run(plan.seen())));
         }
     }

@@ -7,9 +7,9 @@ import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobParts;
 import io.etcdaws.platform.jobs.Occasion;
-import io.etcdaws.proxy.rules.Destination;
+import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
-import io.etcdaws.proxy.rules.SlotChange;
+import io.etcdaws.proxy.rules.HaproxySlotChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
-        List<Destination> members = Destination.in(occasion.seen());
+        List<ProxyDestination> members = ProxyDestination.in(occasion.seen());
         return parts.settings()
                 .haproxyDirectory()
                 .flatMap(directory -> Work.when(occasion.fresh() && !members.isEmpty(), DEADLINE, () -> {
@@ -53,9 +53,9 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
                 }));
     }
 
-    private void update(Path directory, List<Destination> members)
+    private void update(Path directory, List<ProxyDestination> members)
             throws IOException, CredentialsException, GeneralSecurityException {
-        Haproxy haproxy = new Haproxy(directory);
+        HaproxyClient haproxy = new HaproxyClient(directory);
         boolean hasRun = Files.exists(directory.resolve(HaproxyConfig.SOCKET));
         HaproxyConfig config;
         try {
@@ -80,10 +80,10 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
         }
     }
 
-    private HaproxyConfig storeFiles(Haproxy haproxy, List<Destination> members)
+    private HaproxyConfig storeFiles(HaproxyClient haproxy, List<ProxyDestination> members)
             throws IOException, CredentialsException, GeneralSecurityException {
         EtcdSettings etcd = parts.settings().etcd();
-        Optional<CheckCertificate> certificate = CheckCertificate.read(etcd);
+        Optional<HealthCheckCertificate> certificate = HealthCheckCertificate.read(etcd);
         HaproxyConfig config = new HaproxyConfig(
                 etcd.clientPort(),
                 etcd.clientHttpPort().orElse(etcd.clientPort()),
@@ -101,7 +101,7 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
     }
 
     /** A running HAProxy must accept the certificate first. It would not start again with one that it refuses. */
-    private static void renew(Haproxy haproxy, CheckCertificate certificate) throws IOException {
+    private static void renew(HaproxyClient haproxy, HealthCheckCertificate certificate) throws IOException {
         if (haproxy.usesOtherThan(certificate)) {
             haproxy.use(certificate);
             log.info("HAProxy checks the members with the new certificate");
@@ -109,8 +109,8 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
         store(haproxy.directory().resolve(HaproxyConfig.CERTIFICATE), certificate.pem());
     }
 
-    private static void follow(Haproxy haproxy, List<Destination> members) throws IOException {
-        for (SlotChange change : SlotChange.toReach(members, haproxy.slots())) {
+    private static void follow(HaproxyClient haproxy, List<ProxyDestination> members) throws IOException {
+        for (HaproxySlotChange change : HaproxySlotChange.toReach(members, haproxy.slots())) {
             haproxy.apply(change, members);
             log.info("{}", change.text());
         }

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.ScriptedServer.Answer;
-import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -52,7 +52,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
                 Map.of(ADDRESS, probe()));
         List<MaintenanceStep> taken = new ArrayList<>();
         MaintenanceStep step = new Defragmenter(client, address -> endpoint, new DatabaseDirectory(Path.of("missing")))
-                .takeNext(seen, now -> Defragmentation.next(now, (member, database) -> true), taken::add);
+                .takeNext(seen, now -> DefragmentationRules.next(now, (member, database) -> true), taken::add);
         assertEquals(taken.size(), asked("POST /v3/maintenance/defragment {}").size(), step.toString());
         return step.toString();
     }

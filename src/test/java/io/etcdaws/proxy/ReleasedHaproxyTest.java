@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.platform.config.Defaults;
-import io.etcdaws.proxy.rules.Destination;
+import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,8 +33,8 @@ class ReleasedHaproxyTest {
     ReleasedHaproxyTest(String commit, String network) {
         this.stored = Path.of("src/test/resources/released", commit, "stored/haproxy");
         this.present = CONFIG.text(List.of(
-                new Destination("i-00000001", Address.parse(network + 1), Optional.empty()),
-                new Destination("i-00000002", Address.parse(network + 2), Optional.empty())));
+                new ProxyDestination("i-00000001", Address.parse(network + 1), Optional.empty()),
+                new ProxyDestination("i-00000002", Address.parse(network + 2), Optional.empty())));
     }
 
     @Test
@@ -57,13 +57,13 @@ class ReleasedHaproxyTest {
     @Test
     void readsTheCertificateAndWritesTheSameText() throws Exception {
         Path file = stored.resolve(HaproxyConfig.CERTIFICATE);
-        Optional<CheckCertificate> certificate = CheckCertificate.read(Defaults.ETCD
+        Optional<HealthCheckCertificate> certificate = HealthCheckCertificate.read(Defaults.ETCD
                 .with("clientScheme", "https")
                 .with("certFile", Optional.of(file))
                 .with("keyFile", Optional.of(file))
                 .build());
 
-        assertEquals(Optional.of(Files.readString(file)), certificate.map(CheckCertificate::pem));
+        assertEquals(Optional.of(Files.readString(file)), certificate.map(HealthCheckCertificate::pem));
     }
 
     private static List<String> namesIn(String config) {

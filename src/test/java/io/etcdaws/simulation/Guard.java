@@ -69,7 +69,7 @@ public enum Guard {
     SOME_NODE_RECORDS("backup.rules.RecorderElection", "hasCome", Permits.FALSE),
     RIVALS_ARE_SOUGHT_ONLY_AFTER_SAVING("backup.record.ChangeRecorder", "save", Permits.TRUE),
     NEEDED_CHANGES_STAY("backup.rules.ChangeRetention", "needs", Permits.FALSE),
-    DEFRAGMENTATION_NEEDS_ALL_VOTERS("maintenance.rules.Defragmentation", "obstacle", Permits.EMPTY),
+    DEFRAGMENTATION_NEEDS_ALL_VOTERS("maintenance.rules.DefragmentationRules", "obstacle", Permits.EMPTY),
     FIRST_SNAPSHOT_IS_URGENT("backup.rules.SnapshotListing", "isUrgent", Permits.FALSE),
     REPLAY_ENDS_AT_THE_MOMENT("backup.rules.restore.PointInTime", "includes", Permits.TRUE),
     A_TIME_NEEDS_BOTH_SIDES("backup.rules.RevisionAtTimeRules", "isShown", Permits.TRUE),

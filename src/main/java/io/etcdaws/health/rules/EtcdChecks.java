@@ -1,7 +1,7 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.health.rules.HealthChecks.Facts;
-import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.advice.MissingQuorum;
 import io.etcdaws.membership.rules.advice.NodeFault;
@@ -190,7 +190,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
         List<String> versions = seen.etcdVersions();
         // etcd 2 has no database that could be defragmented.
         versions.stream()
-                .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !Defragmentation.isSafe(version))
+                .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !DefragmentationRules.isSafe(version))
                 .forEach(version -> list.fail(
                         CheckName.VERSIONS,
                         "etcd " + version
@@ -249,7 +249,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
 
     private boolean defragmentationHelps() {
         return seen.peers(Serving.class)
-                .allMatch(it -> Defragmentation.isSafe(it.version())
+                .allMatch(it -> DefragmentationRules.isSafe(it.version())
                         && it.database().inUse()
                                 <= Database.SHORT * facts.quota().orElseThrow());
     }

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Decides when periodic mode looks for a step of a {@link Defragmentation}: at each interval, and at once while it has work left or etcd
+ * Decides when periodic mode looks for a step of a {@link DefragmentationRules}: at each interval, and at once while it has work left or etcd
  * refuses writes.
  *
  * @param unfinished whether the last step changed something, so that another may follow
@@ -19,18 +19,18 @@ public record DefragmentationSchedule(Duration interval, Instant nextCheck, bool
 
     /** A new leader's node goes on at once where the last one stopped. */
     public DefragmentationSchedule observed(Observation seen) {
-        return Defragmentation.isTurnOf(seen) ? this : new DefragmentationSchedule(interval, Instant.MIN, unfinished);
+        return DefragmentationRules.isTurnOf(seen) ? this : new DefragmentationSchedule(interval, Instant.MIN, unfinished);
     }
 
     public boolean wantsStep(Observation seen) {
         return seen.pause().isEmpty()
-                && Defragmentation.isTurnOf(seen)
-                && (isDue(seen) || unfinished || Defragmentation.isFull(seen));
+                && DefragmentationRules.isTurnOf(seen)
+                && (isDue(seen) || unfinished || DefragmentationRules.isFull(seen));
     }
 
     /** Decides the step that {@code seen} has started. It is decided again under the lock, on newer observations. */
     public Function<Observation, MaintenanceStep> plan(Observation seen, OptionalLong quota) {
-        return now -> isDue(seen) ? Defragmentation.nextAtCheck(now, quota) : Defragmentation.next(now, quota);
+        return now -> isDue(seen) ? DefragmentationRules.nextAtCheck(now, quota) : DefragmentationRules.next(now, quota);
     }
 
     public DefragmentationSchedule started(Observation seen) {
@@ -39,7 +39,7 @@ public record DefragmentationSchedule(Duration interval, Instant nextCheck, bool
 
     /** A check that had to wait is repeated at once while etcd refuses writes. */
     public DefragmentationSchedule taken(MaintenanceStep step, Observation seen) {
-        boolean again = step instanceof MaintenanceStep.Wait && Defragmentation.isFull(seen);
+        boolean again = step instanceof MaintenanceStep.Wait && DefragmentationRules.isFull(seen);
         return new DefragmentationSchedule(
                 interval, again ? Instant.MIN : nextCheck, step instanceof MaintenanceStep.Action);
     }

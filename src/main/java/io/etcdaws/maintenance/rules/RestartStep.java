@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance.rules;
 
-/** A step of {@code restart-etcd}, and the phase that it leads to. {@link RollingRestart} gives them their order. */
+/** A step of {@code restart-etcd}, and the phase that it leads to. {@link RollingRestartRules} gives them their order. */
 public sealed interface RestartStep {
     /** How far the restart has come. From {@link #LOCKED} on, this node holds the membership lock. */
     enum Phase {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The configuration with which HAProxy starts.
  *
- * <p>It has a fixed number of {@link Slot}s, which change while HAProxy runs. A reload would leave the open connections with an old
+ * <p>It has a fixed number of {@link HaproxyServerSlot}s, which change while HAProxy runs. A reload would leave the open connections with an old
  * process, which no longer checks their members.
  *
  * @param httpPort where members answer the check
@@ -35,7 +35,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 + (hasCertificate ? " and a certificate" : "") + " in layout " + LAYOUT;
     }
 
-    public String text(List<Destination> destinations) {
+    public String text(List<ProxyDestination> destinations) {
         return String.join(
                 "\n", general(), checks(destinations), relay(destinations), verdicts(), start(), clients(destinations));
     }
@@ -74,13 +74,13 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
         return (tls ? " ssl verify none" : "") + (hasCertificate ? " crt " + CERTIFICATE : "");
     }
 
-    private String checks(List<Destination> destinations) {
-        return Stream.of(MemberCheck.values())
+    private String checks(List<ProxyDestination> destinations) {
+        return Stream.of(HaproxyHealthCheck.values())
                 .map(check -> check.section(security()) + servers(destinations, httpPort, any -> 1))
                 .collect(Collectors.joining("\n"));
     }
 
-    private String relay(List<Destination> destinations) {
+    private String relay(List<ProxyDestination> destinations) {
         return """
                 # Keeps connections to the members for the checks. A check that connects by itself must finish its TLS handshake within
                 # its interval, and so fails on a machine that is only busy.
@@ -159,7 +159,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 """;
     }
 
-    private String clients(List<Destination> destinations) {
+    private String clients(List<ProxyDestination> destinations) {
         return """
                 listen clients
                   bind ADDRESS
@@ -183,10 +183,10 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   # A member with weight 0 gets new clients only if no other can take them.
                 """.replace("ADDRESS", ADDRESS)
                 + forEachSlot("use-server SLOT if { nbsrv(clients) eq 0 } { srv_is_up(alive/SLOT) }")
-                + servers(destinations, clientPort, Destination::weight);
+                + servers(destinations, clientPort, ProxyDestination::weight);
     }
 
-    private static String servers(List<Destination> destinations, int port, ToIntFunction<Destination> weight) {
+    private static String servers(List<ProxyDestination> destinations, int port, ToIntFunction<ProxyDestination> weight) {
         return lines(i -> "server " + slot(i) + " "
                 + (i < destinations.size()
                         ? destinations.get(i).address().inUrl() + ":" + port + " weight "

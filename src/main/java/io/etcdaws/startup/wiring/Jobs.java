@@ -21,9 +21,9 @@ import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.DefragmentJob;
-import io.etcdaws.maintenance.DiskJob;
-import io.etcdaws.maintenance.LeaderJob;
-import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.maintenance.DiskSpaceJob;
+import io.etcdaws.maintenance.SlowLeaderJob;
+import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.maintenance.QuotaJob;
 import io.etcdaws.membership.NoteEntryJob;
 import io.etcdaws.membership.compare.CompareJob;
@@ -47,7 +47,7 @@ import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.jobs.SharedStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
-import io.etcdaws.proxy.OutageJob;
+import io.etcdaws.proxy.ProxyOutageJob;
 import io.etcdaws.proxy.ProxyJob;
 import java.io.IOException;
 import java.time.Duration;
@@ -83,7 +83,7 @@ public final class Jobs implements RoundListener {
             LazySnapshotStore store,
             RestoreDrill drill,
             Supplier<RestorePortsProvider> restores,
-            OwnDisk disk,
+            LocalDatabaseDirectory disk,
             WitnessStore witnesses,
             VerdictStore verdicts,
             EntryStore entries,
@@ -109,13 +109,13 @@ public final class Jobs implements RoundListener {
             new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
             new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
-            new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
-            new Entry<>("leader", it -> new LeaderJob(it, it.reports())));
+            new Entry<>(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.disk())),
+            new Entry<>("leader", it -> new SlowLeaderJob(it, it.reports())));
 
     /** A proxy runs these instead. */
     static final List<Entry<Parts, ?>> OF_PROXY = List.of(
             new Entry<>("proxy", ProxyJob::new),
-            new Entry<>("outage", it -> new OutageJob(it, it.reports()::roundWanted)));
+            new Entry<>("outage", it -> new ProxyOutageJob(it, it.reports()::roundWanted)));
 
     private final List<Entry<Parts, ?>> entries;
     private final SharedStates states = new SharedStates();

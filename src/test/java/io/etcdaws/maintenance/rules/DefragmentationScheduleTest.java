@@ -14,9 +14,9 @@ class DefragmentationScheduleTest {
     private static final OptionalLong QUOTA = OptionalLong.of(200_000_000);
 
     private final Observation healthy =
-            DefragmentationTest.scene(FULL, FULL, FULL).observation();
+            DefragmentationRulesTest.scene(FULL, FULL, FULL).observation();
     private final Observation noSpace =
-            DefragmentationTest.scene(FULL + " no-space", FULL, FULL).observation();
+            DefragmentationRulesTest.scene(FULL + " no-space", FULL, FULL).observation();
     private final DefragmentationSchedule due = DefragmentationSchedule.every(Duration.ofMinutes(5));
     private final DefragmentationSchedule checked = due.started(healthy).taken(new MaintenanceStep.Nothing(), healthy);
 
@@ -39,7 +39,7 @@ class DefragmentationScheduleTest {
 
     @Test
     void aNodeThatBecomesTheLeadersLooksAtOnce() {
-        Observation follower = DefragmentationTest.scene(FULL, FULL, FULL)
+        Observation follower = DefragmentationRulesTest.scene(FULL, FULL, FULL)
                 .peers("a serving, b leader")
                 .observation();
 

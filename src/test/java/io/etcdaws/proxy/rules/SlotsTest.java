@@ -22,13 +22,13 @@ class SlotsTest {
 
             """;
 
-    private static final Destination FAILED = new Destination("a", Address.parse("10.0.0.1"), Optional.empty());
-    private static final Destination LEAVING = new Destination("b", Address.parse("fd00::2"), Optional.of("it leaves"));
-    private static final Destination NEW = new Destination("c", Address.parse("10.0.0.3"), Optional.empty());
+    private static final ProxyDestination FAILED = new ProxyDestination("a", Address.parse("10.0.0.1"), Optional.empty());
+    private static final ProxyDestination LEAVING = new ProxyDestination("b", Address.parse("fd00::2"), Optional.of("it leaves"));
+    private static final ProxyDestination NEW = new ProxyDestination("c", Address.parse("10.0.0.3"), Optional.empty());
 
-    private static List<String> changes(Destination... wanted) {
-        return SlotChange.toReach(List.of(wanted), Slot.parse(TABLE)).stream()
-                .map(SlotChange::text)
+    private static List<String> changes(ProxyDestination... wanted) {
+        return HaproxySlotChange.toReach(List.of(wanted), HaproxyServerSlot.parse(TABLE)).stream()
+                .map(HaproxySlotChange::text)
                 .toList();
     }
 
@@ -48,7 +48,7 @@ class SlotsTest {
 
     @Test
     void theRoutingShowsThatTheReserveServesAndThatAMemberIsMissing() {
-        Routing routing = Routing.of(Slot.parse(TABLE), List.of(FAILED, LEAVING, NEW));
+        ProxyRouting routing = ProxyRouting.of(HaproxyServerSlot.parse(TABLE), List.of(FAILED, LEAVING, NEW));
 
         assertEquals(
                 List.of("a false 0", "b true 7", "c false 0"),
@@ -76,15 +76,15 @@ class SlotsTest {
                 clients,slot1,5,UP,1,L7OK,,10.0.0.1:2379,
                 clients,slot2,7,UP,1,L7OK,,10.0.0.3:2379,
                 """;
-        Routing allSlow = Routing.of(Slot.parse(table), List.of());
-        Routing oneSlow = Routing.of(Slot.parse(table.replace("DOWN 2/3", "UP").replace("5,UP", "5,NOLB")), List.of());
+        ProxyRouting allSlow = ProxyRouting.of(HaproxyServerSlot.parse(table), List.of());
+        ProxyRouting oneSlow = ProxyRouting.of(HaproxyServerSlot.parse(table.replace("DOWN 2/3", "UP").replace("5,UP", "5,NOLB")), List.of());
 
         assertEquals(List.of(), allSlow.faults());
         assertEquals(List.of("true it does not answer in time", "true it has only just recovered"), reasons(allSlow));
         assertEquals(List.of("false it does not answer in time", "true null"), reasons(oneSlow));
     }
 
-    private static List<String> reasons(Routing routing) {
+    private static List<String> reasons(ProxyRouting routing) {
         return routing.members().stream()
                 .map(it -> it.getsNewClients() + " " + it.reason())
                 .toList();
@@ -93,7 +93,7 @@ class SlotsTest {
     @Test
     void anotherAnswerIsNeverAnEmptyList() {
         for (String answer : List.of("", "Permission denied\n", TABLE.substring(0, TABLE.length() - 20))) {
-            assertThrows(IllegalArgumentException.class, () -> Slot.parse(answer), answer);
+            assertThrows(IllegalArgumentException.class, () -> HaproxyServerSlot.parse(answer), answer);
         }
     }
 }

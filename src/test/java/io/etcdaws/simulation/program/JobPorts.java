@@ -3,7 +3,7 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
@@ -48,7 +48,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
-public final class JobPorts implements OwnDisk, WitnessStore, EntryStore, Jobs.Reports {
+public final class JobPorts implements LocalDatabaseDirectory, WitnessStore, EntryStore, Jobs.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
     public static final Duration RECOVER_AFTER = Duration.ofSeconds(20);

@@ -4,7 +4,7 @@ import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.compare.VerdictStore;
 import io.etcdaws.membership.peersfile.EntryStore;
 import io.etcdaws.membership.peersfile.WitnessStore;
@@ -53,7 +53,7 @@ public final class FaultyJobs implements AutoCloseable {
                 new LazySnapshotStore(seen -> faulty(SnapshotStore.class)),
                 faulty(RestoreDrill.class),
                 () -> faulty(RestorePortsProvider.class),
-                faulty(OwnDisk.class),
+                faulty(LocalDatabaseDirectory.class),
                 faulty(WitnessStore.class),
                 faulty(VerdictStore.class),
                 faulty(EntryStore.class),

@@ -7,7 +7,7 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.compare.CompareJob;
 import io.etcdaws.membership.peersfile.EntryStore;
@@ -50,7 +50,7 @@ public final class JobBench implements Jobs.Reports {
     public final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
     public SnapshotStore store = new MemoryStore();
     public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
-    OwnDisk disk = answering(OwnDisk.class, Map.of());
+    LocalDatabaseDirectory disk = answering(LocalDatabaseDirectory.class, Map.of());
     WitnessStore witnesses = answering(WitnessStore.class, Map.of());
     public EntryStore entries = answering(EntryStore.class, Map.of());
     public RestoreDrill drill = (snapshots, snapshot, seen) -> "it is good";

@@ -3,10 +3,10 @@ package io.etcdaws.membership.rules.worlds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.FormerLeaders;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
-import io.etcdaws.maintenance.rules.SlowLeader;
+import io.etcdaws.maintenance.rules.SlowLeaderRules;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
 import io.etcdaws.membership.rules.OwnData;
@@ -167,12 +167,12 @@ class SmallWorldsTest {
     /** On the leader's node, first with all databases due, and then with only the leader's. */
     private void checkDefragmentation(World world) {
         Optional<MemberId> own = world.seen.dataDirectory().identity().map(DataDirectory.Identity::member);
-        if (own.isEmpty() || !Defragmentation.isTurnOf(world.seen)) {
+        if (own.isEmpty() || !DefragmentationRules.isTurnOf(world.seen)) {
             return;
         }
         checkHealth(world, SeenCluster.withQuorum(world.seen).orElseThrow());
         for (boolean all : List.of(true, false)) {
-            MaintenanceStep step = Defragmentation.next(
+            MaintenanceStep step = DefragmentationRules.next(
                     world.seen, (member, database) -> all || member.id().equals(own.get()));
             noteReached(Rule.DEFRAGMENT, Decisions.inWords(step.getClass()));
             noteBroken(MaintenanceInvariants.brokenBy(step, world), step, world);
@@ -194,7 +194,7 @@ class SmallWorldsTest {
             noteReached(Rule.END_CORRUPT_ALARM, end.kind());
             noteBroken(asked.size() > 1 ? List.of("the alarm stays while a member differs") : List.of(), end, world);
         });
-        SlowLeader disk = SlowLeader.NOT_MEASURED;
+        SlowLeaderRules disk = SlowLeaderRules.NOT_MEASURED;
         for (int round = 0; round < 4; round++) {
             LogWrites healthy = new LogWrites(round * 100L, 0);
             disk = disk.measured(

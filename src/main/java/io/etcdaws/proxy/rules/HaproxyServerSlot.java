@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param failure why the member cannot serve clients
  * @param doubt why the member does not count as prompt
  */
-public record Slot(
+public record HaproxyServerSlot(
         String name,
         Optional<Address> address,
         int weight,
@@ -46,7 +46,7 @@ public record Slot(
             return switch (checkStatus()) {
                 case "L6TOUT", "L7TOUT" -> true;
                 case "L4CON", "L4TOUT", "L6RSP", "L7OK" -> false;
-                default -> get("last_chk").startsWith(MemberCheck.NO_ANSWER);
+                default -> get("last_chk").startsWith(HaproxyHealthCheck.NO_ANSWER);
             };
         }
 
@@ -56,7 +56,7 @@ public record Slot(
     }
 
     /** Reads the servers that {@code show stat} prints. Other text causes an {@link IllegalArgumentException}. */
-    public static List<Slot> parse(String table) {
+    public static List<HaproxyServerSlot> parse(String table) {
         List<List<String>> lines = table.strip()
                 .lines()
                 .map(line -> List.of(COMMA_OUTSIDE_QUOTES.split(line, -1)))
@@ -66,16 +66,16 @@ public record Slot(
             Row row = new Row(lines.get(0), line);
             bySlot.computeIfAbsent(row.get("svname"), any -> new HashMap<>()).put(row.get("# pxname"), row);
         }
-        List<Slot> slots = new ArrayList<>();
+        List<HaproxyServerSlot> slots = new ArrayList<>();
         for (Map<String, Row> byBackend : bySlot.values()) {
             Row clients = byBackend.get("clients");
-            Row prompt = byBackend.get(MemberCheck.PROMPT.backend());
+            Row prompt = byBackend.get(HaproxyHealthCheck.PROMPT.backend());
             if (clients != null && prompt != null) {
                 // An HAProxy that 0.3.0 has configured makes only one check.
                 slots.add(of(
                         clients,
                         prompt,
-                        MemberCheck.VITAL.stream()
+                        HaproxyHealthCheck.VITAL.stream()
                                 .map(it -> byBackend.getOrDefault(it.backend(), prompt))
                                 .toList()));
             }
@@ -86,9 +86,9 @@ public record Slot(
         return List.copyOf(slots);
     }
 
-    private static Slot of(Row clients, Row prompt, List<Row> vital) {
+    private static HaproxyServerSlot of(Row clients, Row prompt, List<Row> vital) {
         boolean free = clients.get("status").startsWith("MAINT");
-        return new Slot(
+        return new HaproxyServerSlot(
                 clients.get("svname"),
                 free
                         ? Optional.empty()
@@ -96,7 +96,7 @@ public record Slot(
                 Integer.parseInt(clients.get("weight")),
                 clients.isDown() || clients.get("status").startsWith("NOLB"),
                 vital.stream().filter(Row::isDown).findFirst().map(check -> whyFailed(check, prompt)),
-                Optional.of(prompt).filter(Row::isDown).map(Slot::whyFailed),
+                Optional.of(prompt).filter(Row::isDown).map(HaproxyServerSlot::whyFailed),
                 Integer.parseInt(clients.get("scur")));
     }
 

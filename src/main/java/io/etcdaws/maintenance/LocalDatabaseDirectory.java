@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** The directory of the database on this node. Blocks. */
-public interface OwnDisk {
+public interface LocalDatabaseDirectory {
     /** Empty if the directory cannot be read. */
     OptionalLong freeBytes();
 

@@ -3,7 +3,7 @@ package io.etcdaws.proxy;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobParts;
 import io.etcdaws.platform.jobs.Occasion;
-import io.etcdaws.proxy.rules.Outage;
+import io.etcdaws.proxy.rules.ProxyOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,17 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches HAProxy between the rounds, and asks for a round during an {@link Outage}.
+ * Watches HAProxy between the rounds, and asks for a round during an {@link ProxyOutage}.
  *
  * @param startRound must not block
  */
-public record OutageJob(JobParts parts, Runnable startRound) implements Job<OutageJob.State> {
+public record ProxyOutageJob(JobParts parts, Runnable startRound) implements Job<ProxyOutageJob.State> {
 
-    private static final Logger log = LoggerFactory.getLogger(OutageJob.class);
+    private static final Logger log = LoggerFactory.getLogger(ProxyOutageJob.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-    public record State(Instant nextLook, Optional<Outage> outage) {}
+    public record State(Instant nextLook, Optional<ProxyOutage> outage) {}
 
     @Override
     public State initial() {
@@ -43,7 +43,7 @@ public record OutageJob(JobParts parts, Runnable startRound) implements Job<Outa
         return parts.settings()
                 .haproxyDirectory()
                 .flatMap(directory -> Work.when(occasion.hasReached(state.nextLook()), DEADLINE, () -> {
-                    Optional<Outage> outage = new Haproxy(directory).findsNoMemberAlive()
+                    Optional<ProxyOutage> outage = new HaproxyClient(directory).findsNoMemberAlive()
                             ? Optional.of(search(state.outage(), occasion.now()))
                             : Optional.empty();
                     State next = new State(parts.clock().instant().plus(PAUSE), outage);
@@ -51,11 +51,11 @@ public record OutageJob(JobParts parts, Runnable startRound) implements Job<Outa
                 }));
     }
 
-    private Outage search(Optional<Outage> known, Instant now) {
+    private ProxyOutage search(Optional<ProxyOutage> known, Instant now) {
         if (known.isEmpty()) {
             log.warn("no member passes the proxy's check; looking for new members now");
         }
-        Outage outage = known.orElse(Outage.beginning(now));
+        ProxyOutage outage = known.orElse(ProxyOutage.beginning(now));
         if (!outage.wantsRound(now)) {
             return outage;
         }

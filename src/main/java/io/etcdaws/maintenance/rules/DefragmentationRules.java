@@ -26,7 +26,7 @@ import java.util.function.BiPredicate;
  * Decides when a member's database is defragmented (rule {@code defragment}). A member does not answer meanwhile. So this
  * happens to one after the other, the followers first, and only if all voters are healthy and up to date.
  */
-public final class Defragmentation {
+public final class DefragmentationRules {
     private static final long WORTHWHILE = 100_000_000;
 
     private static final double FREE_SHARE = 0.45;
@@ -41,7 +41,7 @@ public final class Defragmentation {
     private final int wanted;
     private final long inUse;
 
-    private Defragmentation(ClusterView view, int wanted) {
+    private DefragmentationRules(ClusterView view, int wanted) {
         this.view = view;
         this.wanted = wanted;
         this.inUse = inUse(view);
@@ -109,7 +109,7 @@ public final class Defragmentation {
     /** The next step, if these databases are to be defragmented. */
     public static MaintenanceStep next(Observation seen, BiPredicate<Member, Database> due) {
         return SeenCluster.withQuorum(seen)
-                .map(view -> new Defragmentation(view, seen.group().desiredInstances()).next(due))
+                .map(view -> new DefragmentationRules(view, seen.group().desiredInstances()).next(due))
                 .orElseGet(() -> new Wait("there is no cluster with quorum"));
     }
 

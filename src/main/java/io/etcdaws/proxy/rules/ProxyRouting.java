@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param address where clients connect
  * @param faults those of the proxy itself
  */
-public record Routing(String address, List<Route> members, List<Problem> faults) {
+public record ProxyRouting(String address, List<Route> members, List<Problem> faults) {
 
     private static final String NOT_LISTED = "it is not in HAProxy's list yet";
 
@@ -27,8 +27,8 @@ public record Routing(String address, List<Route> members, List<Problem> faults)
             boolean getsNewClients,
             @Nullable String reason) {}
 
-    public static Routing unknown(String why) {
-        return new Routing(
+    public static ProxyRouting unknown(String why) {
+        return new ProxyRouting(
                 HaproxyConfig.ADDRESS,
                 List.of(),
                 List.of(new Problem(
@@ -36,17 +36,17 @@ public record Routing(String address, List<Route> members, List<Problem> faults)
     }
 
     /** The members are empty if they are unknown. */
-    public static Routing of(List<Slot> slots, List<Destination> members) {
-        List<Slot> used = slots.stream().filter(it -> it.address().isPresent()).toList();
-        List<Destination> unlisted = new ArrayList<>(members);
+    public static ProxyRouting of(List<HaproxyServerSlot> slots, List<ProxyDestination> members) {
+        List<HaproxyServerSlot> used = slots.stream().filter(it -> it.address().isPresent()).toList();
+        List<ProxyDestination> unlisted = new ArrayList<>(members);
         List<Route> routes = new ArrayList<>();
-        for (Slot slot : used) {
+        for (HaproxyServerSlot slot : used) {
             Address address = slot.address().orElseThrow();
-            Optional<Destination> member =
+            Optional<ProxyDestination> member =
                     members.stream().filter(it -> it.address().equals(address)).findFirst();
             member.ifPresent(unlisted::remove);
             routes.add(new Route(
-                    member.map(Destination::name).orElse(null),
+                    member.map(ProxyDestination::name).orElse(null),
                     address.host(),
                     slot.connections(),
                     getsNewClients(slot, used),
@@ -69,22 +69,22 @@ public record Routing(String address, List<Route> members, List<Problem> faults)
                             "if the next round does not add it, check that periodic mode runs",
                             ToolCommand.STATE_OF_PERIODIC_MODE)));
         }
-        return new Routing(HaproxyConfig.ADDRESS, List.copyOf(routes), List.copyOf(faults));
+        return new ProxyRouting(HaproxyConfig.ADDRESS, List.copyOf(routes), List.copyOf(faults));
     }
 
     /** This follows {@link HaproxyConfig}: without another choice, the first member that passes gets all new clients. */
-    private static boolean getsNewClients(Slot slot, List<Slot> used) {
-        List<Slot> usual =
+    private static boolean getsNewClients(HaproxyServerSlot slot, List<HaproxyServerSlot> used) {
+        List<HaproxyServerSlot> usual =
                 used.stream().filter(it -> !it.shunned() && it.weight() > 0).toList();
         return usual.isEmpty()
                 ? used.stream().filter(it -> it.failure().isEmpty()).limit(1).anyMatch(slot::equals)
                 : usual.contains(slot);
     }
 
-    private static Optional<String> whyReserve(Slot slot, Optional<Destination> member) {
+    private static Optional<String> whyReserve(HaproxyServerSlot slot, Optional<ProxyDestination> member) {
         return slot.weight() > 0
                 ? Optional.empty()
-                : Optional.of(member.flatMap(Destination::reserve)
+                : Optional.of(member.flatMap(ProxyDestination::reserve)
                         .orElse("in the last round, it was a learner or about to leave"));
     }
 }

@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  * @param slow the periods in a row in which it was slow, the last ones
  * @param others the readings of the other disks at the end of each of those periods
  */
-public record SlowLeader(Optional<LogWrites> own, List<LogWrites> slow, List<Map<MemberId, LogWrites>> others) {
-    public static final SlowLeader NOT_MEASURED = new SlowLeader(Optional.empty(), List.of(), List.of());
+public record SlowLeaderRules(Optional<LogWrites> own, List<LogWrites> slow, List<Map<MemberId, LogWrites>> others) {
+    public static final SlowLeaderRules NOT_MEASURED = new SlowLeaderRules(Optional.empty(), List.of(), List.of());
 
     private static final int PERIODS = 3;
 
-    public SlowLeader {
+    public SlowLeaderRules {
         slow = List.copyOf(slow);
         others = List.copyOf(others);
     }
@@ -39,14 +39,14 @@ public record SlowLeader(Optional<LogWrites> own, List<LogWrites> slow, List<Map
      *
      * @param readOthers reads the other disks; only called if the leader's is slow
      */
-    public SlowLeader measured(LogWrites now, Supplier<Map<MemberId, LogWrites>> readOthers) {
+    public SlowLeaderRules measured(LogWrites now, Supplier<Map<MemberId, LogWrites>> readOthers) {
         Optional<LogWrites> period = own.flatMap(now::since);
         if (period.filter(it -> !it.areEnough()).isPresent()) {
             return this;
         }
         return period.filter(LogWrites::showSlowDisk).isPresent()
-                ? new SlowLeader(Optional.of(now), last(slow, period.get()), last(others, readOthers.get()))
-                : new SlowLeader(Optional.of(now), List.of(), List.of());
+                ? new SlowLeaderRules(Optional.of(now), last(slow, period.get()), last(others, readOthers.get()))
+                : new SlowLeaderRules(Optional.of(now), List.of(), List.of());
     }
 
     private static <T> List<T> last(List<T> earlier, T next) {

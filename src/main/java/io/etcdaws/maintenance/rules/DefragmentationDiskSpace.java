@@ -19,21 +19,21 @@ import java.util.Set;
  * @param measured the free bytes on this node's disk, by its member; empty if they are unknown
  * @param reported the members whose node has reported a shortage
  */
-public record DiskRoom(Map<MemberId, Long> measured, Set<MemberId> reported) {
+public record DefragmentationDiskSpace(Map<MemberId, Long> measured, Set<MemberId> reported) {
     /** For the writes to the log meanwhile. */
     private static final long SPARE_BYTES = 8_000_000;
 
     private static final String FIX =
             "delete member.old-* in etcd's data directory on that node. If that is not enough, enlarge its volume";
 
-    public DiskRoom {
+    public DefragmentationDiskSpace {
         measured = Map.copyOf(measured);
         reported = Set.copyOf(reported);
     }
 
     /** The free bytes count only if the directory has the data of this node's member. */
-    public static DiskRoom of(Observation seen, OptionalLong free, Set<MemberId> reported) {
-        return new DiskRoom(
+    public static DefragmentationDiskSpace of(Observation seen, OptionalLong free, Set<MemberId> reported) {
+        return new DefragmentationDiskSpace(
                 seen.dataDirectory()
                         .identity()
                         .filter(own -> free.isPresent() && seen.identity().equals(Optional.of(own)))
@@ -63,7 +63,7 @@ public record DiskRoom(Map<MemberId, Long> measured, Set<MemberId> reported) {
                     : Optional.empty();
         }
         // etcd fills the pages of the copy to 90 %.
-        long needed = Defragmentation.inUse(view) * 10 / 9 + SPARE_BYTES;
+        long needed = DefragmentationRules.inUse(view) * 10 / 9 + SPARE_BYTES;
         return free < needed
                 ? Optional.of("the disk of " + member + " has " + Describe.megabytes(free)
                         + " of free space, and a defragmentation needs " + Describe.megabytes(needed))

@@ -3,7 +3,7 @@ package io.etcdaws.maintenance;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.RestartStep;
 import io.etcdaws.maintenance.rules.RestartStep.Phase;
-import io.etcdaws.maintenance.rules.RollingRestart;
+import io.etcdaws.maintenance.rules.RollingRestartRules;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.change.StartTimes;
 import io.etcdaws.model.ClusterView;
@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Takes the steps of a {@link RollingRestart}. */
-final class EtcdRestart implements AutoCloseable {
+/** Takes the steps of a {@link RollingRestartRules}. */
+final class EtcdRestarter implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Session session;
@@ -39,7 +39,7 @@ final class EtcdRestart implements AutoCloseable {
     private final List<String> taken = new ArrayList<>();
     private Optional<MembershipLock> lock = Optional.empty();
 
-    EtcdRestart(Session session, Duration timeout) {
+    EtcdRestarter(Session session, Duration timeout) {
         this.session = session;
         this.retry = Retry.within(timeout, PAUSE);
     }
@@ -47,14 +47,14 @@ final class EtcdRestart implements AutoCloseable {
     /** Returns the steps that changed something. */
     List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException {
         Observation seen = first;
-        RestartStep step = RollingRestart.next(Phase.UNLOCKED, seen, Map.of());
+        RestartStep step = RollingRestartRules.next(Phase.UNLOCKED, seen, Map.of());
         while (!(step instanceof RestartStep.Done)) {
             Phase phase = take(step, seen);
             try {
                 seen = ClusterAccess.of(session).observe();
-                step = RollingRestart.next(phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
+                step = RollingRestartRules.next(phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
             } catch (CommandFailed e) {
-                step = RollingRestart.withoutObservation(phase).orElseThrow(() -> e);
+                step = RollingRestartRules.withoutObservation(phase).orElseThrow(() -> e);
             }
         }
         return taken;

@@ -14,16 +14,16 @@ import java.util.stream.Stream;
  * @param text for the log
  * @param commands one line for HAProxy's socket
  */
-public record SlotChange(String text, String commands) {
+public record HaproxySlotChange(String text, String commands) {
 
     /** New members come first, so that clients always have somewhere to go. */
-    public static List<SlotChange> toReach(List<Destination> wanted, List<Slot> slots) {
-        List<SlotChange> changes = new ArrayList<>();
-        Iterator<Slot> free =
+    public static List<HaproxySlotChange> toReach(List<ProxyDestination> wanted, List<HaproxyServerSlot> slots) {
+        List<HaproxySlotChange> changes = new ArrayList<>();
+        Iterator<HaproxyServerSlot> free =
                 slots.stream().filter(it -> it.address().isEmpty()).iterator();
-        List<Slot> unwanted = new ArrayList<>(slots);
-        for (Destination member : wanted) {
-            Optional<Slot> own = slots.stream()
+        List<HaproxyServerSlot> unwanted = new ArrayList<>(slots);
+        for (ProxyDestination member : wanted) {
+            Optional<HaproxyServerSlot> own = slots.stream()
                     .filter(it -> it.address().equals(Optional.of(member.address())))
                     .findFirst();
             own.ifPresent(unwanted::remove);
@@ -36,7 +36,7 @@ public record SlotChange(String text, String commands) {
         return List.copyOf(changes);
     }
 
-    private static SlotChange assign(Slot slot, Destination member) {
+    private static HaproxySlotChange assign(HaproxyServerSlot slot, ProxyDestination member) {
         return of(
                 slot,
                 member.name() + " at " + member.address()
@@ -50,7 +50,7 @@ public record SlotChange(String text, String commands) {
                 "set server clients/SLOT state ready");
     }
 
-    private static SlotChange release(Slot slot, Address address) {
+    private static HaproxySlotChange release(HaproxyServerSlot slot, Address address) {
         return of(
                 slot,
                 address + " is no longer a member, so its connections are closed",
@@ -60,13 +60,13 @@ public record SlotChange(String text, String commands) {
     }
 
     private static String forTheChecks(String setting) {
-        return Stream.concat(Stream.of("relay"), Stream.of(MemberCheck.values()).map(MemberCheck::backend))
+        return Stream.concat(Stream.of("relay"), Stream.of(HaproxyHealthCheck.values()).map(HaproxyHealthCheck::backend))
                 .map(backend -> "set server " + backend + "/SLOT " + setting)
                 .collect(Collectors.joining("; "));
     }
 
-    private static SlotChange of(Slot slot, String text, String... commands) {
-        return new SlotChange(
+    private static HaproxySlotChange of(HaproxyServerSlot slot, String text, String... commands) {
+        return new HaproxySlotChange(
                 text + " (" + slot.name() + " of HAProxy)",
                 String.join("; ", commands).replace("SLOT", slot.name()));
     }

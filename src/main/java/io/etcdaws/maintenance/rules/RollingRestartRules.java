@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Decides when etcd on this node is restarted: one node after another, so that the cluster keeps its quorum. */
-public final class RollingRestart {
-    private RollingRestart() {}
+public final class RollingRestartRules {
+    private RollingRestartRules() {}
 
     /** The order of a restart. What was decided without the lock is decided again under it, and the leadership moves only once. */
     public static RestartStep next(Phase phase, Observation seen, Map<MemberId, Instant> started) {

@@ -21,17 +21,17 @@ import java.util.stream.Stream;
  * @param address never a DNS name
  * @param reserve why it gets new clients only if no other member can take them; empty for most members
  */
-public record Destination(String name, Address address, Optional<String> reserve) {
+public record ProxyDestination(String name, Address address, Optional<String> reserve) {
 
     /** Empty unless a single cluster has quorum, or the tag names one of several. The proxy then keeps its last list. */
-    public static List<Destination> in(Observation seen) {
+    public static List<ProxyDestination> in(Observation seen) {
         Optional<ClusterView> cluster = taggedOfSeveral(seen).or(() -> SeenCluster.withQuorum(seen));
-        Map<Address, Destination> found = new TreeMap<>();
+        Map<Address, ProxyDestination> found = new TreeMap<>();
         cluster.ifPresent(view -> {
             for (Member member : view.members()) {
                 addressOf(member, view, seen)
                         .ifPresent(address -> found.putIfAbsent(
-                                address, new Destination(member.toString(), address, whyReserve(member, view, seen))));
+                                address, new ProxyDestination(member.toString(), address, whyReserve(member, view, seen))));
             }
         });
         return List.copyOf(found.values());

@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.DiskRoom;
+import io.etcdaws.maintenance.rules.DefragmentationDiskSpace;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the {@link DiskRoom}. A node reports a shortage with the key {@code etcd-aws/disk-nearly-full/MEMBER}, so nothing is written while
+ * Finds the {@link DefragmentationDiskSpace}. A node reports a shortage with the key {@code etcd-aws/disk-nearly-full/MEMBER}, so nothing is written while
  * all disks have room. Blocks.
  */
-public record DiskSpace(MaintenanceClient client, OwnDisk disk) {
-    private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);
+public record DiskSpaceReader(MaintenanceClient client, LocalDatabaseDirectory disk) {
+    private static final Logger log = LoggerFactory.getLogger(DiskSpaceReader.class);
     private static final String REPORTS = "etcd-aws/disk-nearly-full/";
     private static final Pattern MEMBER = Pattern.compile("[0-9a-f]{1,16}");
 
-    DiskRoom room(Observation seen, Endpoint via) {
-        return DiskRoom.of(seen, disk.freeBytes(), reports(via));
+    DefragmentationDiskSpace room(Observation seen, Endpoint via) {
+        return DefragmentationDiskSpace.of(seen, disk.freeBytes(), reports(via));
     }
 
     private Set<MemberId> reports(Endpoint via) {

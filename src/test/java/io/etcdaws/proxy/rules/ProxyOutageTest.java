@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OutageTest {
+class ProxyOutageTest {
     @Test
     void theExtraRoundsBeginAtOnceBecomeRareAndEnd() {
-        Outage outage = Outage.beginning(Instant.EPOCH);
+        ProxyOutage outage = ProxyOutage.beginning(Instant.EPOCH);
         List<Integer> rounds = new ArrayList<>();
         for (int second = 0; second < 3600; second++) {
             Instant now = Instant.ofEpochSecond(second);

@@ -8,7 +8,7 @@ import java.util.List;
  * <p>One check cannot tell a slow member from a dead one: if a flush takes 0.5 s, a read with quorum can take longer than clients may stay
  * with a member that hangs.
  */
-enum MemberCheck {
+enum HaproxyHealthCheck {
     /** Chooses the members for new clients, so it makes a new connection. etcd 3.4 has no /readyz, and that of 3.5 accepts a learner. */
     PROMPT("checks", """
             # The member connects and reads with quorum within 1 s each, and is no learner. After a failure, it must pass three times.
@@ -60,7 +60,7 @@ enum MemberCheck {
             """);
 
     /** A member that fails one of these can lose its connections. */
-    static final List<MemberCheck> VITAL = List.of(ALIVE, UNBLOCKED, READS);
+    static final List<HaproxyHealthCheck> VITAL = List.of(ALIVE, UNBLOCKED, READS);
 
     /** HAProxy reports only this text of a failed rule, also with the configuration of an earlier release. So it must not change. */
     static final String NO_ANSWER = "it does not answer";
@@ -72,7 +72,7 @@ enum MemberCheck {
     private final String backend;
     private final String rules;
 
-    MemberCheck(String backend, String rules) {
+    HaproxyHealthCheck(String backend, String rules) {
         this.backend = backend;
         this.rules = rules;
     }

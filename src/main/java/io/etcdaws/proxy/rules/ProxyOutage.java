@@ -8,10 +8,10 @@ import java.time.Instant;
  *
  * <p>The pauses between them grow with the outage, so that many proxies do not use up the account's calls to AWS.
  */
-public record Outage(Instant since, Instant nextRound) {
+public record ProxyOutage(Instant since, Instant nextRound) {
 
     /** A command for HAProxy's socket. The 2 selects the backend's own row. */
-    public static final String QUESTION = "show stat " + MemberCheck.ALIVE.backend() + " 2 -1";
+    public static final String QUESTION = "show stat " + HaproxyHealthCheck.ALIVE.backend() + " 2 -1";
 
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
 
@@ -21,8 +21,8 @@ public record Outage(Instant since, Instant nextRound) {
     }
 
     /** The first extra round is due at once. */
-    public static Outage beginning(Instant now) {
-        return new Outage(now, now);
+    public static ProxyOutage beginning(Instant now) {
+        return new ProxyOutage(now, now);
     }
 
     public boolean wantsRound(Instant now) {
@@ -30,8 +30,8 @@ public record Outage(Instant since, Instant nextRound) {
     }
 
     /** The extra rounds end when their pause reaches the interval of the regular ones. */
-    public Outage afterRound(Instant now, Duration interval) {
+    public ProxyOutage afterRound(Instant now, Duration interval) {
         Duration pause = SHORTEST_PAUSE.plus(Duration.between(since, now).dividedBy(4));
-        return new Outage(since, pause.compareTo(interval) < 0 ? now.plus(pause) : Instant.MAX);
+        return new ProxyOutage(since, pause.compareTo(interval) < 0 ? now.plus(pause) : Instant.MAX);
     }
 }

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** The certificate and key of etcd-aws in one text, with which HAProxy checks the members. */
-record CheckCertificate(String pem, String fingerprint) {
+record HealthCheckCertificate(String pem, String fingerprint) {
 
     /** Empty if the members need none. Refuses files with which HAProxy would not start. */
-    static Optional<CheckCertificate> read(EtcdSettings etcd)
+    static Optional<HealthCheckCertificate> read(EtcdSettings etcd)
             throws IOException, CredentialsException, GeneralSecurityException {
         if (!etcd.clientScheme().equals("https")
                 || etcd.certFile().isEmpty()
@@ -40,7 +40,7 @@ record CheckCertificate(String pem, String fingerprint) {
         }
         byte[] fingerprint =
                 MessageDigest.getInstance("SHA-1").digest(chain.get(0).getEncoded());
-        return Optional.of(new CheckCertificate(
+        return Optional.of(new HealthCheckCertificate(
                 pem + block("PRIVATE KEY", key.getEncoded()), HexFormat.of().formatHex(fingerprint)));
     }
 

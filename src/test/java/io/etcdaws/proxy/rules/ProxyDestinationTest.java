@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.Scene;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class DestinationTest {
+class ProxyDestinationTest {
     private static List<String> of(String... nodes) {
         return of(scene(nodes));
     }
@@ -16,7 +16,7 @@ class DestinationTest {
     }
 
     private static List<String> of(Scene scene) {
-        return Destination.in(scene.observation()).stream()
+        return ProxyDestination.in(scene.observation()).stream()
                 .map(it -> it.address() + it.reserve().map(why -> " " + why).orElse(""))
                 .toList();
     }

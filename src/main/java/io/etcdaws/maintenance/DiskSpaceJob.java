@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.DiskRoom;
+import io.etcdaws.maintenance.rules.DefragmentationDiskSpace;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpace}. */
-public record DiskJob(JobParts parts, OwnDisk disk) implements Job<DiskJob.State> {
+/** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpaceReader}. */
+public record DiskSpaceJob(JobParts parts, LocalDatabaseDirectory disk) implements Job<DiskSpaceJob.State> {
     public static final String NAME = "disk";
 
-    private static final Logger log = LoggerFactory.getLogger(DiskJob.class);
+    private static final Logger log = LoggerFactory.getLogger(DiskSpaceJob.class);
 
     public record State(List<Condition> conditions, Optional<Told> told) {}
 
@@ -62,10 +62,10 @@ public record DiskJob(JobParts parts, OwnDisk disk) implements Job<DiskJob.State
     }
 
     private UnaryOperator<State> check(State before, Observation seen, ClusterView view, MemberId member) {
-        DiskSpace space = new DiskSpace(parts.client(), disk);
+        DiskSpaceReader space = new DiskSpaceReader(parts.client(), disk);
         Optional<Condition> leftovers = deleteLeftovers(space, seen);
         Optional<Condition> shortage =
-                DiskRoom.of(seen, disk.freeBytes(), Set.of()).condition(view);
+                DefragmentationDiskSpace.of(seen, disk.freeBytes(), Set.of()).condition(view);
         List<Condition> found =
                 Stream.concat(shortage.stream(), leftovers.stream()).toList();
         Optional<Told> told = Optional.of(new Told(member, shortage));
@@ -82,7 +82,7 @@ public record DiskJob(JobParts parts, OwnDisk disk) implements Job<DiskJob.State
     }
 
     /** The service's unit may keep it from writing in etcd's data directory. */
-    private Optional<Condition> deleteLeftovers(DiskSpace space, Observation seen) {
+    private Optional<Condition> deleteLeftovers(DiskSpaceReader space, Observation seen) {
         try {
             space.deleteLeftovers(seen, parts.own(seen));
         } catch (EtcdException e) {

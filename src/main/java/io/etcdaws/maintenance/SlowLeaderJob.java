@@ -1,8 +1,8 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.Defragmentation;
+import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.FormerLeaders;
-import io.etcdaws.maintenance.rules.SlowLeader;
+import io.etcdaws.maintenance.rules.SlowLeaderRules;
 import io.etcdaws.membership.report.Interventions;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
@@ -28,17 +28,17 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeader} decides. */
-public record LeaderJob(JobParts parts, Interventions interventions) implements Job<LeaderJob.State> {
-    private static final Logger log = LoggerFactory.getLogger(LeaderJob.class);
+/** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderRules} decides. */
+public record SlowLeaderJob(JobParts parts, Interventions interventions) implements Job<SlowLeaderJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(SlowLeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    public record State(FormerLeaders former, SlowLeader disk, Instant next) {}
+    public record State(FormerLeaders former, SlowLeaderRules disk, Instant next) {}
 
     @Override
     public State initial() {
-        return new State(FormerLeaders.NONE, SlowLeader.NOT_MEASURED, Instant.MIN);
+        return new State(FormerLeaders.NONE, SlowLeaderRules.NOT_MEASURED, Instant.MIN);
     }
 
     /** Also the shortest time between two readings. Rounds come a little earlier or later than their interval. */
@@ -57,11 +57,11 @@ public record LeaderJob(JobParts parts, Interventions interventions) implements 
         boolean forgets = SeenCluster.withQuorum(seen)
                 .filter(view -> !leadsOthers(seen, view))
                 .isPresent();
-        return new State(state.former().observed(seen), forgets ? SlowLeader.NOT_MEASURED : state.disk(), state.next());
+        return new State(state.former().observed(seen), forgets ? SlowLeaderRules.NOT_MEASURED : state.disk(), state.next());
     }
 
     private static boolean leadsOthers(Observation seen, ClusterView view) {
-        return Defragmentation.isTurnOf(seen) && view.voters().size() > 1;
+        return DefragmentationRules.isTurnOf(seen) && view.voters().size() > 1;
     }
 
     @Override
@@ -73,17 +73,17 @@ public record LeaderJob(JobParts parts, Interventions interventions) implements 
         return SeenCluster.withQuorum(seen)
                 .filter(view -> leadsOthers(seen, view))
                 .map(view -> new Work<>(MaintenanceClient.LONGEST_CALL, () -> {
-                    SlowLeader disk = measure(state.disk(), state.former(), seen, view);
+                    SlowLeaderRules disk = measure(state.disk(), state.former(), seen, view);
                     return latest -> new State(latest.former(), disk, seen.now().plus(retryAfter()));
                 }));
     }
 
-    private SlowLeader measure(SlowLeader before, FormerLeaders known, Observation seen, ClusterView view) {
+    private SlowLeaderRules measure(SlowLeaderRules before, FormerLeaders known, Observation seen, ClusterView view) {
         Endpoint own = parts.own(seen);
-        SlowLeader after = writes(own)
+        SlowLeaderRules after = writes(own)
                 .map(writes -> before.measured(writes, () -> writesOfOthers(seen, view)))
                 .orElse(before);
-        Optional<SlowLeader.Move> move = after.move(seen, view, known).filter(it -> isHealthy(it.to(), seen, view));
+        Optional<SlowLeaderRules.Move> move = after.move(seen, view, known).filter(it -> isHealthy(it.to(), seen, view));
         if (move.isEmpty()) {
             after.obstacle().ifPresent(why -> log.debug("{} (rule {})", why, Rule.LEAVE_SLOW_DISK));
             return after;
@@ -93,7 +93,7 @@ public record LeaderJob(JobParts parts, Interventions interventions) implements 
                 seen,
                 move.get().intervention(),
                 () -> EtcdException.await(parts.client().transferLeadership(own, to)));
-        return SlowLeader.NOT_MEASURED;
+        return SlowLeaderRules.NOT_MEASURED;
     }
 
     /** A transfer to a frozen voter stops all writes for about 1 s. */

@@ -13,13 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three voters. The first node decides. */
-class RollingRestartTest {
+class RollingRestartRulesTest {
     private static Scene healthy() {
-        return DefragmentationTest.scene("", "", "");
+        return DefragmentationRulesTest.scene("", "", "");
     }
 
     private static String next(Scene scene) {
-        return RollingRestart.next(scene.observation(), Map.of()).toString();
+        return RollingRestartRules.next(scene.observation(), Map.of()).toString();
     }
 
     @Test
@@ -49,9 +49,9 @@ class RollingRestartTest {
     void aRestartIsOverWhenThisNodeIsBackWhateverTheOthersDo() {
         Scene withoutThird = healthy().peer("c", "silent");
 
-        assertTrue(RollingRestart.isOver(withoutThird.observation()));
+        assertTrue(RollingRestartRules.isOver(withoutThird.observation()));
         assertFalse(
-                RollingRestart.isOver(healthy().peers("a not-serving, b leader").observation()));
+                RollingRestartRules.isOver(healthy().peers("a not-serving, b leader").observation()));
     }
 
     @ParameterizedTest
@@ -67,7 +67,7 @@ class RollingRestartTest {
             RESTARTED              | a serving, b leader      | Done
             """)
     void etcdIsOnlyEndedUnderTheLockWhichStaysUntilItIsBack(RestartStep.Phase phase, String peers, String expected) {
-        RestartStep step = RollingRestart.next(phase, healthy().peers(peers).observation(), Map.of());
+        RestartStep step = RollingRestartRules.next(phase, healthy().peers(peers).observation(), Map.of());
 
         String then = step instanceof RestartStep.Take take
                 ? " " + take.then()
@@ -78,8 +78,8 @@ class RollingRestartTest {
     @Test
     void withoutAwsOnlyARestartThatHasHappenedGoesOn() {
         assertTrue(
-                RollingRestart.withoutObservation(RestartStep.Phase.RESTARTED).isPresent());
-        assertTrue(RollingRestart.withoutObservation(RestartStep.Phase.LOCKED).isEmpty());
+                RollingRestartRules.withoutObservation(RestartStep.Phase.RESTARTED).isPresent());
+        assertTrue(RollingRestartRules.withoutObservation(RestartStep.Phase.LOCKED).isEmpty());
     }
 
     @Test
@@ -95,6 +95,6 @@ class RollingRestartTest {
 
         assertEquals(
                 "transfer the leadership from i-0000000a to i-0000000c",
-                RollingRestart.next(healthy().observation(), started).toString());
+                RollingRestartRules.next(healthy().observation(), started).toString());
     }
 }

@@ -3,12 +3,12 @@ package io.etcdaws.proxy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ToolCommand;
 import io.etcdaws.platform.IoProblem;
-import io.etcdaws.proxy.rules.Destination;
+import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
-import io.etcdaws.proxy.rules.Outage;
-import io.etcdaws.proxy.rules.Routing;
-import io.etcdaws.proxy.rules.Slot;
-import io.etcdaws.proxy.rules.SlotChange;
+import io.etcdaws.proxy.rules.ProxyOutage;
+import io.etcdaws.proxy.rules.ProxyRouting;
+import io.etcdaws.proxy.rules.HaproxyServerSlot;
+import io.etcdaws.proxy.rules.HaproxySlotChange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -23,22 +23,22 @@ import java.time.Duration;
 import java.util.List;
 
 /** The HAProxy that runs in a directory, through its socket. All methods block. */
-public record Haproxy(Path directory) {
+public record HaproxyClient(Path directory) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Never fails. The members are empty if they are unknown. */
-    public Routing routing(List<Destination> members) {
+    public ProxyRouting routing(List<ProxyDestination> members) {
         try {
-            return Routing.of(slots(), members);
+            return ProxyRouting.of(slots(), members);
         } catch (IOException e) {
-            return Routing.unknown(String.valueOf(e.getMessage()));
+            return ProxyRouting.unknown(String.valueOf(e.getMessage()));
         }
     }
 
-    List<Slot> slots() throws IOException {
+    List<HaproxyServerSlot> slots() throws IOException {
         try {
-            return Slot.parse(ask("show stat -1 4 -1")); // The 4 selects servers.
+            return HaproxyServerSlot.parse(ask("show stat -1 4 -1")); // The 4 selects servers.
         } catch (IllegalArgumentException e) {
             throw new IOException("cannot read the state of HAProxy: " + e.getMessage(), e);
         }
@@ -47,16 +47,16 @@ public record Haproxy(Path directory) {
     /** False if it does not answer. Much cheaper than {@link #slots}. */
     boolean findsNoMemberAlive() {
         try {
-            return Outage.isShownBy(ask(Outage.QUESTION));
+            return ProxyOutage.isShownBy(ask(ProxyOutage.QUESTION));
         } catch (IOException e) {
             return false;
         }
     }
 
     /** HAProxy's answers have no status, so this reads the result back. */
-    void apply(SlotChange change, List<Destination> wanted) throws IOException {
+    void apply(HaproxySlotChange change, List<ProxyDestination> wanted) throws IOException {
         String answer = ask(change.commands());
-        if (SlotChange.toReach(wanted, slots()).contains(change)) {
+        if (HaproxySlotChange.toReach(wanted, slots()).contains(change)) {
             throw new IOException("HAProxy has refused '" + change.commands() + "': " + answer.strip());
         }
     }
@@ -66,7 +66,7 @@ public record Haproxy(Path directory) {
     }
 
     /** False if it does not answer, or has no certificate. */
-    boolean usesOtherThan(CheckCertificate certificate) {
+    boolean usesOtherThan(HealthCheckCertificate certificate) {
         try {
             return !uses(certificate);
         } catch (IOException e) {
@@ -74,12 +74,12 @@ public record Haproxy(Path directory) {
         }
     }
 
-    private boolean uses(CheckCertificate certificate) throws IOException {
+    private boolean uses(HealthCheckCertificate certificate) throws IOException {
         return field("show ssl cert " + HaproxyConfig.CERTIFICATE, "SHA1 FingerPrint")
                 .equalsIgnoreCase(certificate.fingerprint());
     }
 
-    void use(CheckCertificate certificate) throws IOException {
+    void use(HealthCheckCertificate certificate) throws IOException {
         ask("set ssl cert " + HaproxyConfig.CERTIFICATE + " <<\n" + certificate.pem()); // An error may quote the key.
         String answer = ask("commit ssl cert " + HaproxyConfig.CERTIFICATE);
         if (!uses(certificate)) {

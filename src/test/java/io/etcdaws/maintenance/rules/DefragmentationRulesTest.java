@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three voters, of which the first leads. All numbers are megabytes. */
-class DefragmentationTest {
+class DefragmentationRulesTest {
     private static final String SMALL = "database 110/100 version 3.6.7";
     private static final String LARGE = "database 300/100 version 3.6.7";
 
@@ -20,7 +20,7 @@ class DefragmentationTest {
     }
 
     private static String next(Scene scene, long quota) {
-        MaintenanceStep step = Defragmentation.next(scene.observation(), OptionalLong.of(quota * 1_000_000));
+        MaintenanceStep step = DefragmentationRules.next(scene.observation(), OptionalLong.of(quota * 1_000_000));
         return step.getClass().getSimpleName()
                 + (step instanceof MaintenanceStep.Defragment one
                         ? " " + one.member().id()
@@ -102,8 +102,8 @@ class DefragmentationTest {
 
     @Test
     void onlyTheLeadersNodeActs() {
-        assertTrue(Defragmentation.isTurnOf(scene(LARGE, LARGE, LARGE).observation()));
-        assertFalse(Defragmentation.isTurnOf(scene(LARGE, LARGE, LARGE)
+        assertTrue(DefragmentationRules.isTurnOf(scene(LARGE, LARGE, LARGE).observation()));
+        assertFalse(DefragmentationRules.isTurnOf(scene(LARGE, LARGE, LARGE)
                 .peer("a", "serving " + LARGE)
                 .peer("b", "serving leader " + LARGE)
                 .observation()));

@@ -14,15 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** This node is B, whose database is the next one. It has 90 MB of data. */
-class DiskRoomTest {
+class DefragmentationDiskSpaceTest {
     private static final String LARGE = "database 300/90 version 3.6.7";
 
     private static String step(String data, long megabytesFree, long reportedBy) {
         Observation seen = Scene.running("b", "a leader " + LARGE, "b voter " + LARGE, "c voter " + LARGE)
                 .data(data)
                 .observation();
-        return DiskRoom.of(seen, OptionalLong.of(megabytesFree * 1_000_000), Set.of(new MemberId(reportedBy)))
-                .allow(Defragmentation.next(seen, OptionalLong.empty()), seen)
+        return DefragmentationDiskSpace.of(seen, OptionalLong.of(megabytesFree * 1_000_000), Set.of(new MemberId(reportedBy)))
+                .allow(DefragmentationRules.next(seen, OptionalLong.empty()), seen)
                 .toString();
     }
 
@@ -41,9 +41,9 @@ class DiskRoomTest {
     @Test
     void theLeadershipStaysIfTheLeaderCannotBeDefragmented() {
         String small = "database 90/90 version 3.6.7";
-        Observation seen = DefragmentationTest.scene(LARGE, small, small).observation();
-        MaintenanceStep step = new DiskRoom(Map.of(), Set.of(new MemberId(1)))
-                .allow(Defragmentation.next(seen, OptionalLong.empty()), seen);
+        Observation seen = DefragmentationRulesTest.scene(LARGE, small, small).observation();
+        MaintenanceStep step = new DefragmentationDiskSpace(Map.of(), Set.of(new MemberId(1)))
+                .allow(DefragmentationRules.next(seen, OptionalLong.empty()), seen);
         assertInstanceOf(MaintenanceStep.Wait.class, step);
     }
 }
